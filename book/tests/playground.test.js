@@ -68,8 +68,8 @@ test('by keyboard: crash the leader, cut off the next, step back, plant a bug, f
   await page.getByLabel('Plant a bug').pressSequentially('f');
   await ran(page, /bug += "forget-vote"/);
   await page.getByRole('button', { name: 'Find a failure' }).press('Enter');
-  await notice(page, /Seed \d+ breaks election-safety.*Shrinking left/);
-  await page.locator('.cv-sentence', { hasText: 'were both elected' }).waitFor();
+  await notice(page, /Seed \d+ violates election-safety.*Shrinking left/);
+  await page.locator('.cv-sentence', { hasText: 'election-safety is violated' }).waitFor();
 
   await page.getByRole('button', { name: 'Share' }).press('Enter');
   const link = await page.getByLabel('Link').inputValue();
@@ -82,7 +82,7 @@ test('by keyboard: crash the leader, cut off the next, step back, plant a bug, f
   assert.ok(link.includes(`digest=${digest}&`), `${digest} in ${link}`);
   const other = await open(t, link.slice(server.url.length));
   await notice(other, 'it is the same run');
-  await other.locator('.cv-sentence', { hasText: 'were both elected' }).waitFor();
+  await other.locator('.cv-sentence', { hasText: 'election-safety is violated' }).waitFor();
 });
 
 test('on a phone: a click and a drag on the landing page lead into the playground, where edits survive a reload', async (t) => {

@@ -53,7 +53,7 @@ export const WORDS = {
     mistake: (/** @type {number} */ line, /** @type {string} */ message) => t`Line ${line}: ${message}`,
     notRun: t`Not run`,
     longer: t`Allow two minutes`,
-    breaks: (/** @type {string} */ name, /** @type {number} */ others) => (others > 0 ? t`✕ ${name} breaks, and ${others} more` : t`✕ ${name} breaks`),
+    breaks: (/** @type {string} */ name, /** @type {number} */ others) => (others > 0 ? t`✕ ${name} and ${others} more are violated` : t`✕ ${name} is violated`),
     holds: (/** @type {number} */ count) => (count === 1 ? t`✓ 1 guarantee holds` : t`✓ ${count} guarantees hold`),
     passes: t`✓ The run passes`,
     unmet: t`✕ Not as the file expects`,
@@ -74,9 +74,9 @@ export const WORDS = {
     button: t`Find a failure`,
     sweeping: (/** @type {number} */ done) => t`Trying random faults: ${seedCount(done)} so far.`,
     shrinking: (/** @type {number} */ seed, /** @type {string} */ property, /** @type {number | undefined} */ faults) => (
-      faults === undefined ? t`Seed ${seed} breaks ${property}. Shrinking the run.` : t`Seed ${seed} breaks ${property}. Shrinking the run: ${faultCount(faults)} left.`),
+      faults === undefined ? t`Seed ${seed} violates ${property}. Shrinking the run.` : t`Seed ${seed} violates ${property}. Shrinking the run: ${faultCount(faults)} left.`),
     found: (/** @type {number} */ seed, /** @type {string} */ property, /** @type {boolean} */ healed) => (
-      healed ? t`Seed ${seed} breaks ${property} if the faults that never end are left out.` : t`Seed ${seed} breaks ${property}.`),
+      healed ? t`Seed ${seed} violates ${property} if the faults that never end are left out.` : t`Seed ${seed} violates ${property}.`),
     shrunk: (/** @type {number} */ before, /** @type {number} */ after) => t`Shrinking left ${after} of ${faultCount(before)}.`,
     unfinished: t`\`faultlab shrink\` may make it smaller.`,
     none: (/** @type {number} */ seeds, /** @type {number} */ unknown) => (unknown > 0

@@ -22,9 +22,9 @@ test('key events tell of the partition and the election, and steps go back and f
   await page.keyboard.press('Shift+ArrowRight');
   assert.match(await sentence(page), new RegExp(`^The network splits: ${leader} cannot reach n., n., n. and n.\\.$`));
   assert.equal(await page.evaluate(() => window.explorer.views.cluster.stage.layout.walls.length), 1);
-  for (let step = 0; step < 20 && !/becomes leader/.test(await sentence(page)); step++) await page.keyboard.press('Shift+ArrowRight');
+  for (let step = 0; step < 20 && !/becomes the leader/.test(await sentence(page)); step++) await page.keyboard.press('Shift+ArrowRight');
   const elected = await sentence(page);
-  assert.match(elected, /^n. gets “vote yes term 2” from n., so it becomes leader\.$/);
+  assert.match(elected, /^n. has 3 of 5 votes, a majority, and becomes the leader for term 2\.$/);
   assert.equal((await named(page, '[data-role="leader"]')).length, 2, 'the old leader does not know yet');
   await page.keyboard.press('ArrowLeft');
   assert.notEqual(await sentence(page), elected);
@@ -60,7 +60,7 @@ test('the logs that are rebuilt from writes are those that the servers have, als
         const end = scene.state(node, moment).lines.find(({ name }) => name === 'its end')?.text ?? '';
         for (const [entry, index, term] of end.matchAll(/(\d+)@(\d+) /g)) {
           found.compared++;
-          if (side.picture.logs.term(node, Number(index), moment.row) !== Number(term)) found.wrong.push(`${entry}on ${node} at ${time}`);
+          if (side.pictures[0].logs.term(node, Number(index), moment.row) !== Number(term)) found.wrong.push(`${entry}on ${node} at ${time}`);
         }
       }
     }
@@ -102,6 +102,32 @@ test('a pattern\'s own picture follows the playhead', async () => {
   await page.getByRole('slider').press('End');
   await late.waitFor();
   assert.deepEqual(troubles, []);
+  await context.close();
+});
+
+test('tables show the state at the playhead, and play stops at the harm', async () => {
+  const { page, context, troubles } = await open(browser, join(runOf('lock/paused_holder'), 'report.html'), { hash: 'cluster&at=13.88' });
+  const wrong = async () => (await settle(page), page.locator('.cv-tables [data-ink="wrong"]').allTextContents());
+  assert.match((await wrong()).join(), /^still thinks it holds the lock, token \d+$/);
+  await page.getByRole('button', { name: 'Play' }).click();
+  await page.waitForFunction(() => !window.explorer.views.cluster.player.playing);
+  assert.match(await sentence(page), /^✕ no-addition-is-lost is violated/);
+  await page.keyboard.press('Shift+ArrowLeft');
+  assert.match(await sentence(page), /^c1 writes 146, .* an addition is lost\.$/);
+  assert.ok((await wrong()).includes('should be 147'));
+  await page.getByRole('slider').press('Home');
+  assert.deepEqual(await wrong(), []);
+  assert.deepEqual(troubles, []);
+  await context.close();
+});
+
+test('instances that a bad value has stopped do not look healthy', async () => {
+  const { page, context } = await open(browser, join(runOf('configuration/bad_value'), 'report.html'), { hash: 'cluster&at=35' });
+  await settle(page);
+  assert.equal((await named(page, '[data-badge="impaired"]')).length, 40);
+  await page.getByRole('slider').press('End');
+  await settle(page);
+  assert.deepEqual(await named(page, '[data-badge="impaired"]'), []);
   await context.close();
 });
 

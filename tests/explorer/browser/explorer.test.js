@@ -396,7 +396,7 @@ test('two runs are compared on one axis, and the first difference is where the t
   const file = join(out, 'compare', 'count_old_terms--count_old_terms', 'report.html');
   const { page: shown, context, troubles } = await open(browser, file);
   assert.equal(await shown.locator('h1').count(), 2);
-  assert.deepEqual(await shown.locator('header .badge').allTextContents(), ['3 properties break', 'nothing breaks']);
+  assert.deepEqual(await shown.locator('header .badge').allTextContents(), ['3 properties are violated', 'nothing is violated']);
   const parts = await shown.evaluate(() => window.explorer.difference);
   const common = Number(/after ([\d,]+) records?/.exec(said)[1].replaceAll(',', ''));
   assert.equal(parts.row, common);

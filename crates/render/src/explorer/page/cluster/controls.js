@@ -75,6 +75,9 @@ export class Controls {
     shown.forEach((node, place) => {
       const [top, height] = [TOP + Math.round(place * pitch), Math.max(1, Math.floor(pitch) - 1)];
       for (const span of lanes[node].roles) bar(span, top, height, colours.roles.get(head.names[span.role]) ?? pen.palette.roles.node);
+      scene.narration.troubles.get(node)?.forEach(({ since, text }, index, all) => {
+        if (text) bar({ from: since, to: all[index + 1]?.since ?? player.end }, top, height, pen.palette.wrong);
+      });
       for (const span of lanes[node].paused) bar(span, top, height, pen.palette.impaired);
       for (const { from, to } of lanes[node].down) pen.line([[x(from), top + height / 2], [x(to), top + height / 2]], pen.palette.wrong, 1, 0.8, [2, 3]);
     });
@@ -87,6 +90,7 @@ export class Controls {
         bar(span, HEIGHT - unit * (count + failed[slice]), unit * failed[slice], pen.palette.wrong);
       });
     }
+    for (const row of scene.narration.harms) bar({ from: run.time[row], to: run.time[row] }, 0, TOP, pen.palette.wrong);
     for (const row of violations) {
       const at = Math.max(5, Math.min(x(run.time[row]), width - 5));
       pen.line([[at, TOP], [at, HEIGHT]], pen.palette.wrong, 2);

@@ -22,7 +22,7 @@ export class Player {
     this.chosenSpeed = 0;
     this.slow = medianFlight(messages) / FLIGHT || this.end / 6e10;
     // Queues and a pattern's own picture change over the whole run, not in single messages.
-    this.steady = head.summary.graph || head.summary.drawing ? this.end / 4e10 : 0;
+    this.steady = head.summary.graph || head.summary.drawing?.panels.length > 0 || scene.narration.tables.length > 0 ? this.end / 4e10 : 0;
   }
 
   /** The automatic speed is slow around key events, and hurries from one to the next. */

@@ -11,8 +11,12 @@ import { T } from '../text/strings.js';
 /** With more servers there is no room for labels, and links would make a grey disc. */
 const LABELLED = 10;
 const LINKED = 12;
+/** If servers stand closer than this on the ring, their labels would lie under their neighbours. */
+const LABEL_WIDTH = 70;
 /** The gap between two sides, in places of servers. */
 const GAP = 0.75;
+/** The width of a letter of a name in its smallest size, about. */
+const NARROWEST_LETTER = 6.2;
 const LEADING = new Set(['leader', 'primary']);
 const BADGES = {
   crown: 'M3.5 11.5 2.8 5.2l3 2.3L8 3.8l2.2 3.7 3-2.3-.7 6.3z', down: 'M5 5l6 6M11 5l-6 6', paused: 'M6 4.5v7M10 4.5v7', impaired: 'M8 4v5M8 11.7v.1',
@@ -37,6 +41,7 @@ export class Ring {
     this.disc = 0;
     /** Whether labels have room to the left and to the right of the ring. */
     this.isWide = false;
+    this.hasLabels = true;
     this.islands = [scene.servers];
     /** @type {Point[][]} */
     this.walls = [];
@@ -51,10 +56,12 @@ export class Ring {
     const { servers, clients } = this.scene;
     const beside = width > 1.25 * height;
     const room = clients.length === 0 ? 0 : beside ? 70 : 40;
-    // Without labels the margin only has to hold the largest disc.
-    const margin = servers.length <= LABELLED ? 72 : 46;
     const [across, down] = beside ? [width - room, height] : [width, height - room];
-    this.radius = Math.max(40, Math.min(across / 2 - (across > 640 && servers.length <= LABELLED ? 176 : margin - 8), down / 2 - margin, 230));
+    const fit = (/** @type {number} */ side, /** @type {number} */ margin) => Math.max(40, Math.min(across / 2 - side, down / 2 - margin, 230));
+    const labelled = fit(across > 640 ? 176 : 64, 72);
+    this.hasLabels = servers.length <= LABELLED && (2 * Math.PI * labelled) / servers.length >= LABEL_WIDTH;
+    // Without labels the margin only has to hold the largest disc.
+    this.radius = this.hasLabels ? labelled : fit(38, 46);
     this.disc = Math.max(3, Math.min(17 + this.radius / 13, (2.3 * this.radius) / servers.length));
     this.centre = [width - across / 2, down / 2];
     this.isWide = across / 2 - this.radius > 175;
@@ -65,9 +72,11 @@ export class Ring {
       this.targets[node].radius = Math.max(1.5, Math.min(14, pitch / 2 - 2));
       this.targets[node].point = beside ? [Math.max(38, this.centre[0] - this.radius - 215), height / 2 + offset] : [width / 2 + offset, height - 22];
     });
-    for (const { element, radius, name } of this.targets) {
+    for (const { element, radius, name, client } of this.targets) {
+      const short = client ? name : shortened(name, Math.floor((2 * radius) / NARROWEST_LETTER));
+      element.firstElementChild?.replaceChildren(short);
       element.style.setProperty('--radius', `${radius}px`);
-      element.style.setProperty('--letters', String(Math.max(3, name.length)));
+      element.style.setProperty('--letters', String(Math.max(3, short.length)));
       element.classList.toggle('is-tiny', radius < 9);
     }
     this.place();
@@ -83,17 +92,18 @@ export class Ring {
     this.timers.clear();
     this.targets.forEach((target, node) => {
       const status = scene.status(node, moment.time);
-      const labelled = !target.client && scene.servers.length <= LABELLED;
+      const labelled = !target.client && this.hasLabels;
       const state = labelled && !status.down ? scene.state(node, moment) : { lines: [], timer: null, inbox: 0 };
       if (state.timer) this.timers.set(node, state.timer);
-      const role = status.down ? T.down : [status.role, status.paused && T.paused, ...status.impaired].filter(Boolean).join(', ');
-      const line = oneLine(state.lines, this.isWide ? 22 : 17);
-      const fill = colours.roles.get(status.role) ?? colours.palette.roles.node;
-      const shown = [role, line, state.inbox, fill].join();
+      const role = status.down ? T.down : [status.trouble || status.role, status.paused && T.paused, ...status.impaired].filter(Boolean).join(', ');
+      // Tables say the same in plainer words, and a trouble may need two lines.
+      const line = scene.narration.tables.length > 0 || status.trouble ? '' : oneLine(state.lines, this.isWide ? 22 : 17);
+      const fill = status.trouble ? colours.palette.wrong : colours.roles.get(status.role) ?? colours.palette.roles.node;
+      const shown = [role, line, state.inbox, fill, labelled].join();
       if (shown === target.shown) return;
       target.shown = shown;
       const { element } = target;
-      const badge = status.down ? 'down' : status.paused ? 'paused' : status.impaired.length > 0 ? 'impaired' : LEADING.has(status.role) ? 'crown' : '';
+      const badge = status.down ? 'down' : status.paused ? 'paused' : status.trouble || status.impaired.length > 0 ? 'impaired' : LEADING.has(status.role) ? 'crown' : '';
       set(element, { 'aria-label': T.cluster.node(target.name, role), 'data-role': status.down ? 'down' : status.role, 'data-badge': badge });
       element.style.setProperty('--fill', fill);
       element.style.setProperty('--on-fill', inkOn(fill));
@@ -196,9 +206,17 @@ export class Ring {
   }
 }
 
+/** A name in at most so many letters. Its number tells it from the others, and stays. @param {string} name @param {number} letters */
+function shortened(name, letters) {
+  if (name.length <= letters) return name;
+  const number = /\d*$/.exec(name)?.[0] ?? '';
+  const room = letters - number.length - 1;
+  return room < 2 && number ? number : `${name.slice(0, Math.max(1, room))}…${number}`;
+}
+
 /** @param {string} name @param {boolean} client */
 function button(name, client) {
-  return html('button', { type: 'button', class: client ? 'cv-node is-client' : 'cv-node', 'data-node': name, tabindex: client ? -1 : 0 },
+  return html('button', { type: 'button', class: client ? 'cv-node is-client' : 'cv-node', 'data-node': name, title: name, tabindex: client ? -1 : 0 },
     html('span', { class: 'cv-name' }, name),
     svg('svg', { class: 'cv-badge', viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path')),
     html('span', { class: 'cv-label' }));

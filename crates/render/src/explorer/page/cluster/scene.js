@@ -1,4 +1,5 @@
 // What a run looks like at one moment: nodes, cut links and messages. Times are nanoseconds. Nothing here draws.
+import { Narration } from './narration.js';
 import { NONE, OUTCOME, SLOT } from '../run/kinds.js';
 import { isLost, lowerBound } from '../run/messages.js';
 import { named } from '../run/words.js';
@@ -6,7 +7,7 @@ import { named } from '../run/words.js';
 /** @typedef {import('../run/model.js').Model} Model */
 /** @typedef {import('../run/lanes.js').Fault} Fault */
 /** All records up to `row` have happened. @typedef {{time: number, row: number}} Moment */
-/** @typedef {{role: string, down: boolean, paused: boolean, impaired: string[]}} Status */
+/** @typedef {{role: string, down: boolean, paused: boolean, impaired: string[], trouble: string}} Status */
 
 /**
  * @typedef {object} Flight A message on its way.
@@ -32,6 +33,7 @@ export class Scene {
     /** @type {Map<Fault, Set<number>>} */
     this.stopped = new Map();
     this.longestTimers = longestTimers(model);
+    this.narration = new Narration(model);
   }
 
   /** @param {number} time @returns {Moment} */
@@ -54,6 +56,7 @@ export class Scene {
       down: lane.down.some(now),
       paused: lane.paused.some(now),
       impaired: lane.impaired.filter(now).map(({ name }) => head.names[name]),
+      trouble: this.narration.troubleOf(node, time),
     };
   }
 

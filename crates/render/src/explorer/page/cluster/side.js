@@ -2,6 +2,7 @@
 import { DrawingPicture } from './pictures/drawing.js';
 import { LogsPicture } from './pictures/logs.js';
 import { SlotsPicture } from './pictures/slots.js';
+import { TablesPicture } from './pictures/tables.js';
 import { button, html } from '../graph/elements.js';
 import { afterName } from '../graph/words.js';
 import { moment } from '../run/numbers.js';
@@ -22,8 +23,8 @@ export class Side {
     this.element = html('div', { class: 'cv-side' });
     this.events = html('ol', { class: 'cv-events' });
     this.state = html('section', { class: 'cv-state' });
-    /** @type {Picture | null} */
-    this.picture = null;
+    /** @type {Picture[]} */
+    this.pictures = [];
     /** @type {import('./stage.js').Target | null} */
     this.chosen = null;
     this.listed = NaN;
@@ -33,18 +34,22 @@ export class Side {
   reset() {
     const { scene, story, colours } = this.view;
     const { pattern, summary } = scene.model.head;
-    this.view.element.classList.toggle('has-drawing', Boolean(summary.drawing));
+    const hasPanels = summary.drawing?.panels.length > 0;
+    const hasTables = scene.narration.tables.length > 0;
+    this.view.element.classList.toggle('has-drawing', hasPanels);
+    this.view.element.classList.toggle('has-tables', hasTables);
     /** @type {{text: string}[]} */
     const causes = this.hasEvents ? summary.graph?.causes.slice(0, 2) ?? [] : [];
     const hasEvents = this.hasEvents && story.keys.length > 0;
-    this.element.hidden = !(hasEvents || causes.length > 0 || summary.drawing || pattern === 'raft' || pattern === 'shards' || this.chosen);
+    this.element.hidden = !(hasEvents || causes.length > 0 || hasPanels || hasTables || pattern === 'raft' || pattern === 'shards' || this.chosen);
     const width = Math.max(240, this.element.clientWidth - 36);
-    if (summary.drawing) this.picture = new DrawingPicture(scene, colours.palette, width);
-    else if (pattern === 'raft') this.picture = new LogsPicture(scene, colours.palette, width);
-    else this.picture = pattern === 'shards' ? new SlotsPicture(scene, colours.palette) : null;
+    this.pictures = hasTables ? [new TablesPicture(scene.narration, colours.palette)] : [];
+    if (hasPanels) this.pictures.push(new DrawingPicture(scene, colours.palette, width));
+    else if (pattern === 'raft') this.pictures.push(new LogsPicture(scene, colours.palette, width));
+    else if (pattern === 'shards') this.pictures.push(new SlotsPicture(scene, colours.palette));
     const events = hasEvents ? [html('section', { class: 'cv-story' }, html('h3', {}, T.cluster.keyEvents), this.events)] : [];
     const cause = causes.length > 0 ? [html('section', {}, html('h3', {}, T.cluster.cause), ...causes.map(({ text }) => html('p', { class: 'cv-cause' }, text.split(' ')[0] + afterName(text))))] : [];
-    this.element.replaceChildren(...(this.picture ? [this.picture.element] : []), ...cause, this.state, ...events);
+    this.element.replaceChildren(...this.pictures.map(({ element }) => element), ...cause, this.state, ...events);
     this.listed = NaN;
   }
 
@@ -59,7 +64,7 @@ export class Side {
   /** @param {import('./scene.js').Moment} now */
   update(now) {
     const { scene, story } = this.view;
-    this.picture?.update(now);
+    this.pictures.forEach((picture) => picture.update(now));
     this.state.hidden = !this.chosen;
     this.state.replaceChildren(...(this.chosen?.members ?? []).slice(0, 4).flatMap((node) => {
       const lines = scene.state(node, now).lines.flatMap(({ name, text }) => [html('dt', {}, name), html('dd', {}, text)]);

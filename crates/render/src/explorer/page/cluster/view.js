@@ -33,7 +33,7 @@ export class ClusterView {
     this.options = options;
     this.dark = options.dark ?? false;
     this.scene = new Scene(model);
-    this.story = new Story(model);
+    this.story = new Story(this.scene);
     this.player = new Player(this.scene, this.story);
     this.player.chosenSpeed = options.speed ?? 0;
     this.colours = coloursOf(model, this.dark);
@@ -71,7 +71,7 @@ export class ClusterView {
   load(model) {
     const { playing, chosenSpeed, moment } = this.player;
     this.scene = new Scene(model);
-    this.story = new Story(model);
+    this.story = new Story(this.scene);
     this.player = Object.assign(new Player(this.scene, this.story), { playing, chosenSpeed });
     this.player.seek(moment.time);
     this.side.chosen = null;

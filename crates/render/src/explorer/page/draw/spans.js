@@ -51,7 +51,7 @@ export function ceiling(lists) {
  * @returns {Float64Array}
  */
 export function histogram(times, scale, grain) {
-  const cells = new Float64Array(Math.ceil(scale.width / grain));
+  const cells = new Float64Array(Math.max(0, Math.ceil(scale.width / grain)));
   let at = lowerBound(times, scale.from);
   const end = lowerBound(times, scale.to);
   if (end - at <= 8 * cells.length) {

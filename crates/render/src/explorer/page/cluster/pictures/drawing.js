@@ -7,7 +7,7 @@ import { translated } from '../../text/gettext.js';
 
 /** @typedef {import('../geometry.js').Point} Point */
 /** @typedef {{kind: 'time' | 'numbers' | 'logarithmic' | 'names' | 'hidden', title: string, names: string[], min: number, max: number}} Axis */
-/** @typedef {{series: number} | 'plain' | 'quiet' | 'wrong'} Ink */
+/** @typedef {import('../narration.js').Ink} Ink */
 /** @typedef {{shape: string, points: Point[], ink: Ink, opacity?: number, text?: string, since?: number}} Mark */
 /** @typedef {{x: Axis, y: Axis, height: number, left_out: number, marks: Mark[]}} Panel */
 /** @typedef {{name: string, about: string, keys: {shape: string, ink: Ink, text: string}[], panels: Panel[]}} Drawing */
@@ -78,7 +78,7 @@ export class DrawingPicture {
   /** @param {Mark} mark @param {Point[]} points In pixels. @param {number} lane The height of a lane. */
   mark({ shape, ink, opacity = 100, text = '' }, points, lane) {
     const { palette } = this;
-    const colour = typeof ink === 'object' ? palette.kinds[ink.series % 8] : { plain: palette.ink, quiet: palette.hatch, wrong: palette.wrong }[ink];
+    const colour = typeof ink === 'object' ? palette.kinds[ink.series % 8] : { plain: palette.ink, quiet: palette.hatch, wrong: palette.wrong, pending: palette.kinds[1], done: palette.kinds[2] }[ink];
     const [[x, y], [toX, toY] = [x, y]] = points;
     const rounded = points.map((point) => point.map((value) => value.toFixed(1)));
     const stroke = (/** @type {string} */ d, /** @type {number} */ width) => svg('path', { d, fill: 'none', stroke: colour, 'stroke-width': width, 'stroke-linecap': 'round', 'stroke-linejoin': 'round' });

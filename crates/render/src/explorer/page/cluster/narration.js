@@ -1,0 +1,81 @@
+// What a pattern says about its own run: its tables, its sentences and the nodes that are unwell. Times are nanoseconds. Nothing here draws.
+import { NONE } from '../run/kinds.js';
+import { recognised } from '../text/gettext.js';
+
+/** @typedef {{series: number} | 'plain' | 'quiet' | 'wrong' | 'pending' | 'done'} Ink */
+/** @typedef {{text: string, ink: Ink, expires?: number}} Cell */
+/** @typedef {[since: number, cells: Cell[]]} RowState */
+/** @typedef {{title: string, rows: {name: string, states: RowState[]}[]}} Table */
+/** @typedef {{record: number, text: string, weight: 'routine' | 'key' | 'harm'}} Told */
+/** @typedef {{since: number, node: number, text: string}} Trouble */
+
+/** A run with so few sentences lists all of them among its key events. */
+const FEW_SENTENCES = 40;
+
+export class Narration {
+  /** @param {import('./scene.js').Model} model */
+  constructor(model) {
+    /** @type {{tables?: Table[], events?: Told[], troubles?: Trouble[], ends_at?: number}} */
+    const { tables = [], events = [], troubles = [], ends_at: end = Infinity } = model.head.summary.drawing?.narration ?? {};
+    this.tables = tables.filter(({ rows }) => rows.some(({ states }) => states.length > 0));
+    /** @type {string} */
+    this.pattern = model.head.pattern;
+    /** From this time on it knows nothing. */
+    this.end = end;
+    this.isShort = events.length <= FEW_SENTENCES;
+    /** The sentences by the last row of their event. A page may lack the rows of some. @type {Map<number, Told[]>} */
+    this.told = new Map();
+    for (const event of events) {
+      const row = model.rowOf(event.record);
+      if (row !== NONE) append(this.told, model.eventOf(row).end, event);
+    }
+    /** The last rows of the events that do harm. */
+    this.harms = [...this.told].filter(([, told]) => told.some(({ weight }) => weight === 'harm')).map(([row]) => row);
+    /** @type {Map<number, Trouble[]>} */
+    this.troubles = new Map();
+    for (const trouble of troubles) append(this.troubles, trouble.node, trouble);
+  }
+
+  /** One of its texts in the reader's language. A short form of another pattern could fit too, so each has its own topic. @param {string} text */
+  words(text) {
+    return recognised(`narration of ${this.pattern}`, text);
+  }
+
+  /** The last rows of its key events. */
+  keys() {
+    return [...this.told].filter(([, told]) => this.isShort || told.some(({ weight }) => weight !== 'routine')).map(([row]) => row);
+  }
+
+  /** What it says about the event that ends with a row: the sentences that matter most. @param {number} row */
+  about(row) {
+    const told = this.told.get(row) ?? [];
+    const notable = told.filter(({ weight }) => weight !== 'routine');
+    const harms = told.filter(({ weight }) => weight === 'harm');
+    const chosen = notable.length > 2 && harms.length > 0 ? harms : notable.length > 0 ? notable : told;
+    return { texts: chosen.slice(0, 2).map(({ text }) => this.words(text)), isHarm: harms.length > 0 };
+  }
+
+  /** What is wrong with a node that runs; empty if nothing is. @param {number} node @param {number} time */
+  troubleOf(node, time) {
+    const trouble = this.troubles.get(node)?.findLast(({ since }) => since <= time);
+    return trouble?.text ? this.words(trouble.text) : '';
+  }
+}
+
+/** The state of a row at a time. @param {RowState[]} states @param {number} time @returns {RowState | undefined} */
+export function stateAt(states, time) {
+  let [low, high] = [0, states.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (states[middle][0] <= time) low = middle + 1;
+    else high = middle;
+  }
+  return states[low - 1];
+}
+
+/** @template T @param {Map<number, T[]>} lists @param {number} key @param {T} item */
+function append(lists, key, item) {
+  const list = lists.get(key);
+  if (list) list.push(item);
+  else lists.set(key, [item]);
+}
