@@ -58,23 +58,44 @@ test('texts are extracted from scripts and from Rust', () => {
   assert.deepEqual(stringsOf(rust).map(({ text }) => text), ['{0} has {1} in {a}']);
 });
 
+function modelOfRun(run) {
+  const page = inScratchFolder((folder) => {
+    faultlab(['run', run, '--quiet', '--out', folder]);
+    return fs.readFileSync(join(folder, fs.readdirSync(folder, { recursive: true }).find((file) => file.endsWith('report.html'))), 'utf8');
+  });
+  return modelOf(page.split('class="run">')[1].split('<')[0]);
+}
+
 const RUNS = ['echo/corruption_unnoticed', 'echo/late_replies_cost_retries', 'echo/full_disk_stops_the_server', 'echo/clock_set_back',
   'echo/settles_after_trouble', 'raft/leader_isolated', 'services/retry_storm#a breaker'];
 
 test('the faults and causes of real runs keep no English words', async () => {
   runInThisContext(fs.readFileSync(join(SITE, 'zh-CN/messages/explorer.js'), 'utf8'));
   for (const run of RUNS) {
-    const page = inScratchFolder((folder) => {
-      faultlab(['run', run, '--quiet', '--out', folder]);
-      return fs.readFileSync(join(folder, fs.readdirSync(folder, { recursive: true }).find((file) => file.endsWith('report.html'))), 'utf8');
-    });
-    const { faults, head } = await modelOf(page.split('class="run">')[1].split('<')[0]);
+    const { faults, head } = await modelOfRun(run);
     const causes = (head.summary.graph?.causes ?? []).map(({ text }) => recognised('services', text.slice(text.indexOf(' ') + 1)));
     const sentences = [...faults.map(({ text }) => recognised('faults', text)), ...causes];
     assert.ok(faults.length > 0 && (causes.length > 0) === run.startsWith('services/'), run);
     for (const sentence of sentences) {
       assert.match(sentence, /\p{Script=Han}/u, run);
       assert.doesNotMatch(sentence.replace(/\b(?:server|reply|users|prices|shop|[a-z]+\d+)\b/g, ''), /[a-z]{3}/, `${run}: ${sentence}`);
+    }
+  }
+});
+
+const NARRATED = ['lock/paused_holder', 'outbox/crash_after_commit', 'log/unclean_election', 'gossip/slow_member', 'operator/paused_leader', 'bft/two_twins'];
+
+test('what patterns tell of real runs keeps no English words', async () => {
+  for (const run of NARRATED) {
+    runInThisContext(fs.readFileSync(join(SITE, `zh-CN/messages/patterns/${run.split('/')[0]}.js`), 'utf8'));
+    const { head } = await modelOfRun(run);
+    const { tables, events, troubles } = head.summary.drawing.narration;
+    const ofTables = tables.flatMap(({ title, rows }) => [{ text: title }, ...rows.flatMap(({ states }) => states.flatMap(([, cells]) => cells))]);
+    const names = new Set(head.nodes.map(({ name }) => name));
+    for (const text of new Set([...events, ...troubles, ...ofTables].map((told) => told.text))) {
+      // Terms that stay English, such as Leader, begin with a capital.
+      const words = recognised(`narration of ${head.pattern}`, text).match(/\b[a-z][a-z\d-]{2,}/g) ?? [];
+      assert.deepEqual(words.filter((word) => !names.has(word)), [], `${run}: ${text}`);
     }
   }
 });

@@ -8,7 +8,7 @@ import { hasWords, literal, normalised } from '../message.js';
 import { sliderLabels, stillLabels } from './figures.js';
 import { PARTS, textsOfScripts } from './interface.js';
 import { comments, labTexts } from './lab.js';
-import { budgetUnits, challenges, claims, claimsIn, descriptions, pictureLabels, titles, violations } from './simulator.js';
+import { budgetUnits, challenges, claims, claimsIn, descriptions, narrations, pictureLabels, titles, violations } from './simulator.js';
 
 /**
  * @typedef {import('./interface.js').Text} Text
@@ -46,13 +46,14 @@ function ofPatterns(patterns) {
     { texts: longestFirst(folders.flatMap(violations)), file: `simulator/violations/${file}`, topic: 'violations' },
   ];
   const common = ofMonitors('common', ['crates/check/src', 'crates/kit/src', 'crates/history/src/linearizability', 'crates/scenario/src/running', 'crates/scenario/src/pattern']);
-  // The patterns of a group share monitors.
+  // The patterns of a group share monitors and narrators.
   const groups = new Map([...new Set(patterns.map(({ group }) => group))].map((group) => [group, ofMonitors(group, [`crates/patterns/${group}/src`])]));
   return patterns.flatMap(({ name, group }) => [
     [`scenarios/${name}`, [{ texts: descriptions(name), file: `simulator/${name}` }]],
     [`patterns/${name}`, [
       { texts: claims(name), file: `simulator/${name}`, areClaims: true },
       { texts: pictureLabels({ name, group }), file: `simulator/${name}` },
+      { texts: longestFirst(narrations(`crates/patterns/${group}/src`)), file: `simulator/narration/${group}`, context: 'narration', topic: `narration of ${name}` },
       ...groups.get(group) ?? [], ...common, forms('violations'),
     ]],
   ]);

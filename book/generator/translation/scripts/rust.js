@@ -22,16 +22,16 @@ function formOf(string) {
 }
 
 /**
- * The strings of some Rust code that have spaces and words. `before` is the code of their statement up to them.
+ * The strings of some Rust code that have spaces and words, or also single words. `before` is the code of their statement up to them.
  * @param {string} source @returns {(import('./interface.js').Text & { before: string })[]}
  */
-export function stringsOf(source) {
+export function stringsOf(source, withSingleWords = false) {
   const [code] = source.split(/#\[cfg\(test\)\]\s*mod \w+ \{/);
   return [...code.matchAll(TOKEN)].flatMap(({ groups, index }) => {
     const string = groups?.string?.replace(/\\\n\s*/g, '').replaceAll('\\n', ' ').replace(/\\(.)/g, '$1') ?? '';
     const before = code.slice(code.lastIndexOf(';', index) + 1, index);
     const isForDevelopers = /(?:assert\w*!|panic!|unreachable!)\(|\.expect\(\s*$/.test(before);
-    if (isForDevelopers || !/[a-z]{2}/.test(string) || !string.includes(' ')) return [];
+    if (isForDevelopers || !/[a-z]{2}/.test(string) || !(withSingleWords || string.includes(' '))) return [];
     return [{ ...(/(?:format!\(|write!\(\s*f,)\s*$/.test(before) ? formOf(string) : { text: string }), before }];
   });
 }

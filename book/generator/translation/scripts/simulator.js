@@ -5,7 +5,7 @@ import { parse } from 'smol-toml';
 import { START } from '../../../web/playground/start.js';
 import { readChallenges } from '../../challenges.js';
 import { ROOT, pattern, read } from '../../faultlab.js';
-import { isDistinct, rustFiles, stringsIn } from './rust.js';
+import { isDistinct, rustFiles, stringsIn, stringsOf } from './rust.js';
 
 /** @typedef {import('./interface.js').Text} Text */
 /** @typedef {{ title?: string, about?: string, variants?: Record<string, Scenario> }} Scenario */
@@ -49,6 +49,12 @@ export function pictureLabels({ name, group }) {
   const pictures = rustFiles(`crates/patterns/${group}/src`).filter((path) => [`/${name}/picture.rs`, `/${name}/drawing.rs`].some((end) => path.endsWith(end)));
   const words = stringsIn(pictures).filter(({ text }) => !text.includes('{')).map(({ text }) => text);
   return noted('A label in a picture', words);
+}
+
+/** The sentences and cells of the narrators in a folder. @param {string} folder */
+export function narrations(folder) {
+  const narrators = rustFiles(folder).filter((path) => /\/narrator[/.]/.test(path));
+  return narrators.flatMap((path) => stringsOf(read(path), true)).filter(({ before }) => !/\.note\(\s*$/.test(before));
 }
 
 /** What the monitors in a folder say when a property breaks, or was not tested. @param {string} folder */
