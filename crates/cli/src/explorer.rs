@@ -59,6 +59,9 @@ impl<'a> Ready<'a> {
         if let Some(blame) = super::text::first_blame(scenario, report) {
             summary["blame"] = blame.into();
         }
+        if let Some(story) = scenario.story().filter(|_| report.seed == scenario.seed()) {
+            summary["story"] = story;
+        }
         if let Some(logs) = super::programs::logs(scenario, report) {
             summary["logs"] = logs;
         }

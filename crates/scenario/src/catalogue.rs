@@ -242,6 +242,11 @@ pub trait AnyScenario: Send + Sync {
     fn settings_document(&self) -> Document {
         self.document()
     }
+    /// The captions of its `[story]`, as the run explorer reads them.
+    #[doc(hidden)]
+    fn story(&self) -> Option<serde_json::Value> {
+        None
+    }
     /// The names of the variants in its file, in their order.
     fn variants(&self) -> Vec<&str> {
         Vec::new()

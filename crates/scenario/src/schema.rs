@@ -9,6 +9,7 @@ use super::pattern::about::About;
 use super::reading::variants;
 use super::tables::check::CheckTable;
 use super::tables::schedule::ScheduleTable;
+use super::tables::story::StoryTable;
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
@@ -29,6 +30,7 @@ fn of_scenario(mut generator: SchemaGenerator, about: &About, own: [(&str, Schem
     let beside = [
         ("check", "The bounds of `faultlab check`.", generator.subschema_for::<CheckTable>()),
         ("schedule", "Every event of the run, in place of random choices.", generator.subschema_for::<ScheduleTable>()),
+        ("story", "Captions that lead a reader through the run.", generator.subschema_for::<StoryTable>()),
     ];
     let mut schema = generator.into_root_schema_for::<Base>();
     schema.insert("title".into(), format!("A scenario of {}", about.name).into());

@@ -11,7 +11,7 @@ pub(super) const NAME: &str = "*";
 pub(super) const ENTRY: &str = "[]";
 
 /// These say how to name, judge or repeat a run, and not what happens in it.
-const NO_SETTINGS: &[&str] = &["about", "seed", "expect", "check", "schedule", "variants", "change", "bug"];
+const NO_SETTINGS: &[&str] = &["about", "seed", "expect", "check", "schedule", "story", "variants", "change", "bug"];
 
 /// The schema of one pattern.
 pub(super) struct Schema(pub(super) Json);

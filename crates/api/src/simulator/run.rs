@@ -27,7 +27,10 @@ pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Re
     if let Some(trace) = report.trace.as_ref().filter(|_| wanted.block) {
         let extent = Extent::of(trace, None);
         let states = &plan.states(&RunOptions { seed: None, trace: true }, extent.states, RecordId(u64::MAX));
-        let summary = &summary.for_explorer(&report);
+        let summary = &mut summary.for_explorer(&report);
+        if let Some(story) = plan.story() {
+            summary["story"] = story;
+        }
         let block = explorer::block(&Shown { trace, states: &states, extent, about: plan.about(), summary });
         answer["block"] = BASE64_STANDARD.encode(block).into();
     }

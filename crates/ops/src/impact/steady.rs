@@ -13,7 +13,7 @@ use faultlab_report::graph::{Call, Kind};
 use toml::{Table, Value};
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
-const LEFT_OUT: &[&str] = &["about", "fault", "nemesis", "expect", "check", "schedule", "operation"];
+const LEFT_OUT: &[&str] = &["about", "fault", "nemesis", "expect", "check", "schedule", "story", "operation"];
 
 /// A file without faults and releases, and with a steady load.
 pub(super) struct Steady {

@@ -20,7 +20,7 @@ pub struct Shown<'a> {
     pub about: &'a str,
     /// The judgement, as `summary.json` has it. A list of `variants` beside it, each with a `name` and a `page`, becomes links.
     /// `logs` are lines with their nanoseconds and nodes, such as `[[5, "n0", "ready"]]`.
-    /// With a [`graph`](super::graph_data) beside it, the page opens on that.
+    /// With a [`graph`](super::graph_data) beside it, the page opens on that; with the `story` of a scenario, on the story.
     pub summary: &'a serde_json::Value,
 }
 
@@ -90,7 +90,9 @@ const MODULES: &[Module] = &modules![
     "graph/view.js",
     "cluster/narration.js",
     "cluster/scene.js",
-    "cluster/story.js",
+    "cluster/chronicle.js",
+    "cluster/story/moments.js",
+    "cluster/story/guide.js",
     "cluster/player.js",
     "cluster/geometry.js",
     "cluster/pen.js",
@@ -102,6 +104,7 @@ const MODULES: &[Module] = &modules![
     "cluster/pictures/slots.js",
     "cluster/pictures/drawing.js",
     "cluster/pictures/tables.js",
+    "cluster/pictures/service.js",
     "cluster/side.js",
     "cluster/view.js",
     "app/views.js",
@@ -113,8 +116,12 @@ const MODULES: &[Module] = &modules![
     "app/main.js",
 ];
 
-const STYLES: &[&str] =
-    &[include_str!("page/page.css"), include_str!("page/graph/graph.css"), include_str!("page/cluster/cluster.css")];
+const STYLES: &[&str] = &[
+    include_str!("page/page.css"),
+    include_str!("page/graph/graph.css"),
+    include_str!("page/cluster/cluster.css"),
+    include_str!("page/cluster/story/story.css"),
+];
 const WITHOUT_SCRIPT: &str = "This page draws the run with JavaScript, which is switched off. The same run in other forms lies beside this file: trace.jsonl, summary.json and charts.";
 
 /// The page of one run.

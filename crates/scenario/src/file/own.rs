@@ -6,6 +6,7 @@
 use super::Scenario;
 use crate::tables::check::CheckTable;
 use crate::tables::schedule::ScheduleTable;
+use crate::tables::story::StoryTable;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -20,6 +21,8 @@ pub(crate) struct Common {
     pub(crate) base: Base,
     pub(crate) check: Option<CheckTable>,
     pub(crate) schedule: Option<ScheduleTable>,
+    /// It is true of this very run, so plans and documents leave it out.
+    pub(crate) story: Option<StoryTable>,
     /// The settings that stand in the text, each as its table and its key. Some may have their default value.
     pub(crate) written: Arc<[(String, String)]>,
     /// Whether a test in Rust has kept it. It may then name properties that exist only in that test.

@@ -22,6 +22,7 @@ use crate::running::cutoff::Cutoff;
 use crate::running::run::{self, RunOptions, RunReport};
 use crate::running::weak::{self, WeakSetting};
 use crate::schema;
+use crate::tables::story::StoryTable;
 use crate::validate;
 use faultlab_check::exhaustive::{Options, Progress};
 use faultlab_check::{Kind, Property, Remark, Verdict, properties_of};
@@ -94,7 +95,14 @@ impl Loaded {
         if file.title == self.file.title {
             file.title = format!("{}: {name}", file.title);
         }
+        file.story = file.story.and_then(|story| story.of_variant(&name));
         self.variants.push(Variant { name, file, settings });
+    }
+
+    /// What is wrong with the cure of its story, once it has all its variants.
+    pub(super) fn wrong_cure(&self, locate: validate::Locate<'_>) -> Option<Problem> {
+        let variants = Vec::from_iter(self.variants.iter().map(|variant| (&*variant.name, &variant.file)));
+        validate::story::cure(&self.file, &variants, locate)
     }
 }
 
@@ -105,6 +113,10 @@ impl AnyScenario for Loaded {
 
     fn about(&self) -> &str {
         &self.file.about
+    }
+
+    fn story(&self) -> Option<serde_json::Value> {
+        self.file.story.as_ref().map(StoryTable::for_explorer)
     }
 
     fn pattern(&self) -> &'static str {

@@ -46,6 +46,7 @@ const TOP: &[&str] = &[
     "expect",
     "check",
     "schedule",
+    "story",
     variants::KEY,
     variants::CHANGE,
 ];
@@ -141,6 +142,9 @@ fn read(
             Err(wrong) => problems.extend(wrong.into_iter().map(|problem| variants::mistake(problem, &variant))),
         }
     }
+    if problems.is_empty() {
+        problems.extend(loaded.wrong_cure(&|path| locate(&tree, path)));
+    }
     if problems.is_empty() { Ok(loaded) } else { Err(refused(problems)) }
 }
 
@@ -189,8 +193,10 @@ fn parse(file: &DeTable<'_>, settings: ReadSettings<'_>) -> Result<(Common, Arc<
 /// Reads all but the settings of the pattern.
 fn common<'t>(file: &'t DeTable<'_>, findings: &Findings<'t>, most: usize) -> Option<Common> {
     let (check, schedule) = (beside(file, "check", findings, most), beside(file, "schedule", findings, most));
+    let story = beside(file, "story", findings, most);
     let base = findings.read::<Base>(file, 0..0, most)?;
-    Some(Common { base, check: check?, schedule: schedule?, written: written(file).into(), is_regression: false })
+    let (check, schedule, story) = (check?, schedule?, story?);
+    Some(Common { base, check, schedule, story, written: written(file).into(), is_regression: false })
 }
 
 /// The table and the key of each setting that stands in a table of the file.

@@ -76,6 +76,9 @@ pub(super) fn draw(
 ) -> (Common, Arc<dyn AnyConfigured>) {
     let mut plan = file.clone();
     plan.seed = seed;
+    if class != Class::Written || seed != file.seed {
+        plan.story = None;
+    }
     if class == Class::Written {
         return (plan, settings.clone());
     }

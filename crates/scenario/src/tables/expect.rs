@@ -85,18 +85,23 @@ enum Relation {
 impl Bound {
     /// Whether a number keeps this bound; the number is in the unit of [`Limit`]: a count, nanoseconds, or parts per million.
     pub fn allows(&self, number: u64) -> bool {
+        self.range().is_some_and(|[least, most]| (least..=most).contains(&number))
+    }
+
+    /// The least and the most that it allows, unless that is nothing.
+    pub(crate) fn range(&self) -> Option<[u64; 2]> {
         let limit = match self.limit {
             Limit::Count(count) => count,
             Limit::Time(span) => span.as_nanos(),
             Limit::Share(share) => u64::from(share.as_ppm()),
         };
-        match self.relation {
-            Relation::Less => number < limit,
-            Relation::AtMost => number <= limit,
-            Relation::Equal => number == limit,
-            Relation::AtLeast => number >= limit,
-            Relation::More => number > limit,
-        }
+        Some(match self.relation {
+            Relation::Less => [0, limit.checked_sub(1)?],
+            Relation::AtMost => [0, limit],
+            Relation::Equal => [limit, limit],
+            Relation::AtLeast => [limit, u64::MAX],
+            Relation::More => [limit.checked_add(1)?, u64::MAX],
+        })
     }
 
     fn parse(text: &str) -> Result<Self, String> {

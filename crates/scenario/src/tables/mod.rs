@@ -11,4 +11,5 @@ pub(super) mod network;
 pub(super) mod order;
 pub(super) mod schedule;
 pub(super) mod select;
+pub(super) mod story;
 mod tail;

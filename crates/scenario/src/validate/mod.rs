@@ -5,6 +5,7 @@ mod faults;
 mod machines;
 mod nemesis;
 mod operations;
+pub(super) mod story;
 
 use super::file::own::Common;
 use super::pattern::about::About;
@@ -23,7 +24,7 @@ use faultlab_core::sim::fault::Targets;
 use faultlab_core::sim::names;
 use std::ops::Range;
 
-type Locate<'a> = &'a dyn Fn(&[&str]) -> Range<usize>;
+pub(super) type Locate<'a> = &'a dyn Fn(&[&str]) -> Range<usize>;
 
 /// Collects problems with their places.
 struct Collector<'a> {
@@ -68,6 +69,7 @@ pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, locate: Loca
         found.add(&["limits", "inbox"], "`inbox` is 0, so a busy node loses every input", "choose at least 1");
     }
     machines::settings(file, &mut found);
+    story::captions(file, &mut found);
     if faults::too_many(file, &mut found) {
         return found.problems;
     }

@@ -296,7 +296,8 @@ impl AnyScenario for Scenario {
     }
 
     faultlab_scenario::forward! { |this| this.inner;
-        title: &str, about: &str, pattern: &'static str, duration: Span, violates: &[String],
+        title: &str, about: &str, story: Option<serde_json::Value>,
+        pattern: &'static str, duration: Span, violates: &[String],
         nodes: Vec<(String, bool)>, faults: Vec<&'static str>
     }
 }

@@ -26,17 +26,28 @@ export class Views {
 
   /** The address of the view, without the `#`; empty for the messages, which have their own. */
   get address() {
+    if (this.shown === 'cluster' && this.cluster?.guide.leads) return 'story';
     if (this.shown === 'cluster') return `cluster&at=${Math.round(this.cluster?.time ?? 0) / 1e9}`;
     return this.shown === 'graph' ? this.graph?.address ?? '' : '';
   }
 
-  /** Shows what an address asks for. One that asks for nothing shows the call graph, if there is one. @param {string} address */
+  /** Shows what an address asks for. One that asks for nothing shows the story, or else the call graph. @param {string} address */
   open(address) {
     const asked = new URLSearchParams(address);
-    const isGraph = this.graph && (asked.has('graph') || [...asked.keys()].every((key) => key === 'theme'));
-    this.show(asked.has('cluster') ? 'cluster' : isGraph ? 'graph' : 'explorer');
+    const isBare = [...asked.keys()].every((key) => key === 'theme');
+    const isStory = this.page.model.head.summary.story && (isBare || asked.has('story'));
+    const isGraph = this.graph && !isStory && (asked.has('graph') || isBare);
+    this.show(asked.has('cluster') || isStory ? 'cluster' : isGraph ? 'graph' : 'explorer');
     this.graph?.open(isGraph ? address : '');
-    if (asked.has('cluster')) this.cluster?.seek(Math.round(Number(asked.get('at')) * 1e9) || 0);
+    if (isStory) this.cluster?.guide.begin();
+    else if (asked.has('cluster')) this.cluster?.seek(Math.round(Number(asked.get('at')) * 1e9) || 0);
+  }
+
+  /** What leads to the page of the story's cure, if the command has written one. @returns {import('../cluster/story/guide.js').Cure | undefined} */
+  get cure() {
+    const { story, variants = [] } = this.page.model.head.summary;
+    const cured = variants.find((/** @type {{name: string}} */ { name }) => name === story?.cure);
+    return cured && (async () => void location.assign(cured.page));
   }
 
   /** @param {Name} name */
@@ -45,8 +56,9 @@ export class Views {
     this.root.dataset.view = name;
     for (const [own, tab] of this.tabs) set(tab, { 'aria-pressed': String(own === name) });
     if (name === 'cluster' && !this.cluster) {
-      this.cluster = new ClusterView(this.page.model, { dark: this.page.dark, onChange: () => this.shown === 'cluster' && this.page.keepAddress() });
+      this.cluster = new ClusterView(this.page.model, { dark: this.page.dark, cure: this.cure, onChange: () => this.shown === 'cluster' && this.page.keepAddress() });
       this.root.append(this.cluster.element);
+      this.cluster.guide.offer();
     }
     if (this.cluster) this.cluster.element.hidden = name !== 'cluster';
     if (name !== 'cluster') this.cluster?.pause();
@@ -59,7 +71,7 @@ export class Views {
     const { page, shown: before } = this;
     const { row } = /** @type {import('../view/store.js').View} */ (page.store.view);
     this.show(name);
-    if (name === 'cluster' && before === 'explorer' && row !== NONE) this.cluster?.stopAt(row);
+    if (name === 'cluster' && before === 'explorer' && row !== NONE && !this.cluster?.guide.leads) this.cluster?.stopAt(row);
     if (name === 'explorer' && before === 'cluster' && this.cluster?.player.stepped) {
       page.choose(page.model.begins[this.cluster.player.moment.row]);
       page.zoomToEvent();

@@ -17,6 +17,9 @@ const HEIGHT = 44;
 /** The lanes begin below the faults. */
 const TOP = 10;
 const MOST_LANES = 16;
+const THICKEST_LANE = 9;
+/** From so many nanoseconds on, a run is told in hours and minutes. */
+const LONG_RUN = 600e9;
 
 export class Controls {
   /** @param {ClusterView} view */
@@ -46,7 +49,7 @@ export class Controls {
     if (this.play.title !== label) {
       set(this.play, { title: label, 'aria-label': label }).querySelector('path')?.setAttribute('d', ICONS[playing ? 'pause' : 'play']);
     }
-    this.clock.textContent = moment(time, stepped ? 1e3 : 1e6);
+    this.clock.textContent = clockText(time, stepped && !this.view.guide.leads ? 1e3 : 1e6, end);
     this.head.style.left = `${(100 * time) / end}%`;
     // A screen reader would read each change of a slider that has the focus.
     if (playing && document.activeElement === this.slider) return;
@@ -71,7 +74,7 @@ export class Controls {
     /** @type {import('../graph/data.js').Graph | undefined} */
     const graph = head.summary.graph;
     const shown = graph ? [] : scene.servers.slice(0, MOST_LANES);
-    const pitch = (HEIGHT - TOP) / shown.length;
+    const pitch = Math.min(THICKEST_LANE, (HEIGHT - TOP) / shown.length);
     shown.forEach((node, place) => {
       const [top, height] = [TOP + Math.round(place * pitch), Math.max(1, Math.floor(pitch) - 1)];
       for (const span of lanes[node].roles) bar(span, top, height, colours.roles.get(head.names[span.role]) ?? pen.palette.roles.node);
@@ -104,4 +107,12 @@ function iconButton(icon, label, act) {
   const button = html('button', { type: 'button', title: label, 'aria-label': label }, svg('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path', { d: ICONS[icon] })));
   button.addEventListener('click', act);
   return button;
+}
+
+/** @param {number} time @param {number} grain @param {number} end That of the run. */
+function clockText(time, grain, end) {
+  if (end < LONG_RUN) return moment(time, grain);
+  const seconds = Math.floor(time / 1e9);
+  const [minute, second] = [Math.floor(seconds / 60) % 60, seconds % 60].map((count) => String(count).padStart(2, '0'));
+  return T.cluster.clock(Math.floor(seconds / 86400), `${Math.floor(seconds / 3600) % 24}:${minute}:${second}`);
 }

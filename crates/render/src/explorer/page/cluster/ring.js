@@ -109,7 +109,7 @@ export class Ring {
       element.style.setProperty('--on-fill', inkOn(fill));
       element.querySelector('path')?.setAttribute('d', badge ? BADGES[badge] : '');
       const inbox = state.inbox > 1 ? [html('em', {}, T.cluster.waiting(state.inbox))] : [];
-      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, role), html('span', {}, line), ...inbox] : []));
+      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, role === target.name ? '' : role), html('span', {}, line), ...inbox] : []));
     });
   }
 

@@ -1,10 +1,11 @@
 // The cluster view: a run that plays. It needs only an element and `cluster.css`, so any page can show it.
+import { Chronicle } from './chronicle.js';
 import { Controls } from './controls.js';
 import { Player } from './player.js';
 import { Scene } from './scene.js';
 import { Side } from './side.js';
 import { Stage } from './stage.js';
-import { Story } from './story.js';
+import { Guide } from './story/guide.js';
 import { html, set } from '../graph/elements.js';
 import { moment as inSeconds } from '../run/numbers.js';
 import { faultWords } from '../run/words.js';
@@ -19,6 +20,7 @@ import { T } from '../text/strings.js';
  * @property {boolean} [events] Whether to list the key events. Default: yes.
  * @property {number} [speed] Simulated time for each unit of real time. Default: automatic.
  * @property {(target: import('./stage.js').Target) => void} [onNode] What a click on a node does. Default: it shows the node's state.
+ * @property {import('./story/guide.js').Cure} [cure] What the end of a story does. A story is told once `guide.begin` is called.
  * @property {() => void} [onChange] Called when the playhead has moved or stopped.
  */
 
@@ -33,10 +35,12 @@ export class ClusterView {
     this.options = options;
     this.dark = options.dark ?? false;
     this.scene = new Scene(model);
-    this.story = new Story(this.scene);
-    this.player = new Player(this.scene, this.story);
+    this.chronicle = new Chronicle(this.scene);
+    this.player = new Player(this.scene, this.chronicle);
     this.player.chosenSpeed = options.speed ?? 0;
     this.colours = coloursOf(model, this.dark);
+    /** @type {Guide} */
+    this.guide = new Guide(this, options.cure);
     /** @type {Side} */
     this.side = new Side(this, options.events ?? true);
     this.stage = new Stage(this.scene, this.colours, options.onNode ?? ((target) => { this.side.toggle(target); this.refresh(); }));
@@ -47,7 +51,7 @@ export class ClusterView {
     this.sentence = html('p', { class: 'cv-sentence' });
     this.main = html('div', { class: 'cv-main' }, this.faults, this.stage.element, this.legend);
     this.element = html('section', { class: 'cv', 'aria-label': T.cluster.name },
-      html('div', { class: 'cv-body' }, this.main, this.sentence, this.controls.element, this.side.element));
+      html('div', { class: 'cv-body' }, this.guide.element, this.main, this.sentence, this.controls.element, this.side.element));
     this.element.addEventListener('keydown', (event) => this.press(event) && event.preventDefault());
     this.frame = 0;
     this.lastFrame = 0;
@@ -71,8 +75,8 @@ export class ClusterView {
   load(model) {
     const { playing, chosenSpeed, moment } = this.player;
     this.scene = new Scene(model);
-    this.story = new Story(this.scene);
-    this.player = Object.assign(new Player(this.scene, this.story), { playing, chosenSpeed });
+    this.chronicle = new Chronicle(this.scene);
+    this.player = Object.assign(new Player(this.scene, this.chronicle), { playing, chosenSpeed });
     this.player.seek(moment.time);
     this.side.chosen = null;
     this.stage.load(this.scene);
@@ -92,7 +96,9 @@ export class ClusterView {
   }
 
   pause() {
-    this.player.playing = false;
+    const { player } = this;
+    if (player.glide) player.standAt(player.glide.to, player.glide.isEvent);
+    player.playing = false;
     this.refresh();
   }
 
@@ -113,6 +119,13 @@ export class ClusterView {
     this.refresh();
   }
 
+  /** Shows a step of a story. @param {import('./scene.js').Moment} moment @param {boolean} isEvent @param {boolean} glides */
+  goTo(moment, isEvent, glides) {
+    if (glides && !prefersStill()) this.player.glideTo(moment, isEvent);
+    else this.player.standAt(moment, isEvent);
+    this.reset();
+  }
+
   /** @param {number} direction 1 or -1. */
   step(direction, toKey = false) {
     this.player.step(direction, toKey);
@@ -124,7 +137,9 @@ export class ClusterView {
     const within = (/** @type {string} */ selector) => target instanceof Element && target.closest(selector) !== null;
     if (ctrlKey || metaKey || altKey || within('select')) return false;
     const direction = { ArrowLeft: -1, ArrowRight: 1 }[key];
-    if (direction && !within('input')) this.step(direction, shiftKey);
+    if (this.guide.leads && !direction) return false;
+    if (direction && this.guide.leads) this.guide.go(direction);
+    else if (direction && !within('input')) this.step(direction, shiftKey);
     else if (key === 'k' || (key === ' ' && !within('button, a'))) this.toggle();
     else return false;
     return true;
@@ -141,6 +156,7 @@ export class ClusterView {
   /** Draws again what does not follow the playhead. */
   reset() {
     this.element.dataset.theme = this.dark ? 'dark' : 'light';
+    this.element.classList.toggle('is-led', this.guide.leads);
     this.colours = coloursOf(this.scene.model, this.dark);
     this.stage.colours = this.colours;
     this.legend.replaceChildren(...[...this.colours.kinds].slice(0, MOST_KINDS).map(([kind, colour]) => {
@@ -194,14 +210,18 @@ export class ClusterView {
 
   /** Says what the step did, or else what the last key event did, and which faults are in force. */
   tell() {
-    const { story, scene, player: { moment, stepped, playing } } = this;
-    const row = stepped ? moment.row : story.keys[story.keyAt(moment.row)];
-    const { text, tone, node } = row === undefined ? { text: T.cluster.says.begins, tone: 'plain', node: -1 } : story.sentence(row);
+    const { chronicle, scene, player: { moment, stepped, playing } } = this;
+    const row = stepped ? moment.row : chronicle.keys[chronicle.keyAt(moment.row)];
+    const { text, tone, node } = row === undefined ? { text: T.cluster.says.begins, tone: 'plain', node: -1 } : chronicle.sentence(row);
     set(this.sentence, { 'data-tone': tone, 'aria-live': playing ? 'off' : 'polite' });
     // During play the sentence is about the past, and says when.
     const when = row === undefined || scene.model.run.time[row] === moment.time ? '' : `${inSeconds(scene.model.run.time[row], 1e6)} `;
     if (this.sentence.textContent !== when + text) this.sentence.replaceChildren(html('span', {}, html('time', {}, when), text));
-    for (const { element, members } of this.stage.layout.targets) element.classList.toggle('is-acting', stepped && members.includes(node));
+    const { look = null, service = null } = this.guide.step?.caption ?? {};
+    const pointed = this.stage.layout.targets.findLast(({ name }) => name === (look ?? service));
+    for (const target of this.stage.layout.targets) {
+      target.element.classList.toggle('is-acting', pointed ? target === pointed : stepped && target.members.includes(node));
+    }
     const faults = scene.faults(moment.time).map((fault) => faultWords(fault.text, scene.nodes));
     const chips = faults.length > MOST_FAULTS ? [...faults.slice(0, MOST_FAULTS - 1), T.more(faults.length - MOST_FAULTS + 1)] : faults;
     if (this.faults.textContent !== chips.join('')) this.faults.replaceChildren(...chips.map((chip) => html('span', { title: chip }, chip)));

@@ -37,18 +37,18 @@ export function plot(graph, lines, most = highest(lines)) {
 
 /**
  * A chart with its values in the chosen slice.
- * @param {Graph} graph @param {number} slice @param {string} title @param {Line[]} lines @param {(value: number) => string} format @param {number} [most]
+ * @param {Graph} graph @param {number} slice @param {keyof typeof WORDS.charts} name @param {Line[]} lines @param {(value: number) => string} format @param {number} [most]
  */
-function chart(graph, slice, title, lines, format, most = highest(lines)) {
+function chart(graph, slice, name, lines, format, most = highest(lines)) {
   const drawing = plot(graph, lines, most);
   const [from, to] = during(graph, slice);
   drawing.append(svg('path', { class: 'cursor', d: `M${(from + to) / 2 / (graph.end || 1) * SIZE},0V${SIZE}` }));
-  const keys = lines.map(({ name, look, values }) => {
-    const value = values[slice];
-    return html('span', {}, html('i', { class: look }), `${name} `, html('b', {}, value === null ? '–' : format(value)));
+  const keys = lines.map((line) => {
+    const value = line.values[slice];
+    return html('span', {}, html('i', { class: line.look }), `${line.name} `, html('b', {}, value === null ? '–' : format(value)));
   });
-  return html('figure', {},
-    html('figcaption', {}, html('b', {}, title), html('span', { class: 'muted' }, `0 – ${format(most)}`)),
+  return html('figure', { 'data-chart': name },
+    html('figcaption', {}, html('b', {}, WORDS.charts[name]), html('span', { class: 'muted' }, `0 – ${format(most)}`)),
     drawing,
     html('div', { class: 'values' }, ...keys));
 }
@@ -56,22 +56,22 @@ function chart(graph, slice, title, lines, format, most = highest(lines)) {
 /** The charts of the chosen service. @param {Graph} graph @param {import('./data.js').Choice} choice */
 export function charts(graph, { slice, node }) {
   const service = graph.nodes[node];
-  const { charts: titles, lines: names } = WORDS;
+  const { lines: names } = WORDS;
   const requests = [
     { name: names.failed, look: 'area', values: perSecond(graph, service.failed) },
     { name: names.sent, look: 'first', values: perSecond(graph, service.requests) },
   ];
   if (service.retries.some(Boolean)) requests.push({ name: names.retries, look: 'second', values: perSecond(graph, service.retries) });
   const quantiles = [{ name: 'p50', look: 'first', values: service.p50 }, { name: 'p99', look: 'second', values: service.p99 }];
-  const all = [chart(graph, slice, titles.requests, requests, amount), chart(graph, slice, titles.latency, quantiles, latency)];
+  const all = [chart(graph, slice, 'requests', requests, amount), chart(graph, slice, 'latency', quantiles, latency)];
   if (service.kind === 'users') return all;
 
   const busy = [{ name: names.own, look: 'first', values: service.busy }];
   if (service.occupied.some((share, place) => share > service.busy[place])) busy.push({ name: names.occupied, look: 'second', values: service.occupied });
-  if (service.kind !== 'queue') all.push(chart(graph, slice, titles.busy, busy, (share) => `${share}%`, 100));
-  all.push(chart(graph, slice, titles.queue, [{ name: names.longest, look: 'first', values: service.queue }], amount));
+  if (service.kind !== 'queue') all.push(chart(graph, slice, 'busy', busy, (share) => `${share}%`, 100));
+  all.push(chart(graph, slice, 'queue', [{ name: names.longest, look: 'first', values: service.queue }], amount));
   if (new Set(service.instances).size > 1) {
-    all.push(chart(graph, slice, titles.instances, [{ name: names.serving, look: 'first', values: service.instances }], amount));
+    all.push(chart(graph, slice, 'instances', [{ name: names.serving, look: 'first', values: service.instances }], amount));
   }
   return all;
 }

@@ -191,6 +191,7 @@ export const T = Object.freeze({
     waiting: (count) => t`${count} waiting`,
     queue: (length) => t`queue ${length}`,
     instances: (up, all) => t`${up} of ${all} up`,
+    clock: (days, time) => (days > 0 ? t`${days} d ${time}` : time),
     cause: t`Cause`,
     keyEvents: t`Key events`,
     noState: t`No state is known at this moment.`,
@@ -243,6 +244,18 @@ export const T = Object.freeze({
       moving: (text) => t`Moving (dashed): ${text}.`,
       differ: (names) => (names.length === 1 ? t`${names[0]} has another map.` : t`${nodes(names)} have another map.`),
     },
+  },
+
+  // A story.
+  story: {
+    name: t`Story`, back: t`Back`, next: t`Next`, cure: t`Apply the cure`, running: t`Running…`, again: t`Start again`, leave: t`Explore freely`, resume: t`Back to the story`,
+    step: (step, all) => t`Step ${step} of ${all}`,
+    curedStep: (step, all) => t`With the cure: ${step} of ${all}`,
+    cured: t`The mended system meets the same faults.`,
+    command: (variant) => t`The cure is the variant “${variant}”. Run the whole file, and this button leads to its page.`,
+    failed: (why) => t`The cure could not be run: ${why}`,
+    noMoment: (step) => t`The story is not told, because it does not fit this run: the moment of step ${step} never comes.`,
+    noName: (step, name) => t`The story is not told, because it does not fit this run: step ${step} names “${name}”, which is no node, service or table.`,
   },
 
   // Charts.

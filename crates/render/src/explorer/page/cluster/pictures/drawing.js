@@ -36,7 +36,7 @@ export class DrawingPicture {
       const points = shape === 'band' ? [[0, 2], [18, 2], [18, 10], [0, 10]] : /line|steps|link|bar/.test(shape) ? [[1, 6], [17, 6]] : [[9, 6]];
       return html('span', {}, svg('svg', { width: 18, height: 12 }, this.mark({ shape, ink, points }, points, 16)), translated(text));
     });
-    this.element = html('section', { class: 'cv-drawing' }, html('h3', {}, translated(drawing.name)), html('p', { class: 'cv-note' }, translated(drawing.about)),
+    this.element = html('section', { class: 'cv-drawing', 'data-title': drawing.name }, html('h3', {}, translated(drawing.name)), html('p', { class: 'cv-note' }, translated(drawing.about)),
       ...drawing.panels.map((panel) => this.panel(panel, width, left, translated(drawing.about))), html('p', { class: 'cv-note' }, ...keys));
   }
 

@@ -46,7 +46,7 @@ export class TablesPicture {
     const lines = rows.filter((row) => kept.has(row)).flatMap(({ name, state: [since, cells] }) => [
       html('dt', {}, this.narration.words(name)), html('dd', {}, ...cells.map((cell) => this.cell(cell, since)))]);
     const more = rows.length > kept.size ? [html('p', { class: 'cv-note' }, T.more(rows.length - kept.size))] : [];
-    return html('section', {}, html('h3', {}, this.narration.words(title)), html('dl', {}, ...lines), ...more);
+    return html('section', { 'data-title': title }, html('h3', {}, this.narration.words(title)), html('dl', {}, ...lines), ...more);
   }
 
   /** @param {Cell} cell @param {number} since */

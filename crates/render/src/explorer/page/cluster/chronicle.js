@@ -13,7 +13,7 @@ const VISIBLE = new Set([WHAT.SEND, WHAT.DELIVER, WHAT.DROP, WHAT.ROLE, WHAT.STA
 /** The letters of a message that a sentence quotes. */
 const QUOTED = 60;
 
-export class Story {
+export class Chronicle {
   /** @param {import('./scene.js').Scene} scene */
   constructor({ model, narration }) {
     this.model = model;

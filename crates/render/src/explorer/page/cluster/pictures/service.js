@@ -1,0 +1,30 @@
+// The charts of the service that a caption is about, up to the playhead.
+import { serviceOf } from '../story/moments.js';
+import { charts } from '../../graph/charts.js';
+import { slices } from '../../graph/data.js';
+import { html } from '../../graph/elements.js';
+
+/** The chart that shows each number of a caption's condition. @type {Record<string, string>} */
+const CHARTS = { requests: 'requests', failed: 'requests', p99: 'latency', busy: 'busy', queue: 'queue', instances: 'instances' };
+
+export class ServicePicture {
+  /** @param {import('../../graph/data.js').Graph} graph @param {import('../story/moments.js').Caption} caption */
+  constructor(graph, caption) {
+    this.graph = graph;
+    this.node = Math.max(0, serviceOf(graph, caption));
+    this.wanted = [...new Set([...Object.keys(caption.when).map((number) => CHARTS[number]), 'requests', 'latency'])].slice(0, 2);
+    this.element = html('section', { class: 'cv-charts' });
+    this.slice = -1;
+  }
+
+  /** @param {import('../scene.js').Moment} moment */
+  update({ time }) {
+    const { graph, node } = this;
+    const slice = Math.min(Math.floor(time / graph.slice), slices(graph) - 1);
+    if (slice === this.slice) return;
+    this.slice = slice;
+    const all = charts(graph, { slice, node });
+    this.element.style.setProperty('--future', `${Math.max(0, 100 - (100 * (slice + 1) * graph.slice) / graph.end)}%`);
+    this.element.replaceChildren(html('h3', {}, graph.nodes[node].name), ...this.wanted.flatMap((name) => all.filter(({ dataset }) => dataset.chart === name)));
+  }
+}
