@@ -5,14 +5,17 @@ use crate::config::{Config, Load, Order, Service, service_in};
 use crate::context::Propagation;
 use faultlab_check::intern;
 use faultlab_core::engine::{Share, Span};
-use faultlab_scenario::{Latency, Tradeoff};
-use std::collections::BTreeMap;
+use faultlab_scenario::{Document, Latency, Tradeoff};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 const LIMIT_RETRIES: &str =
     "a `budget` for retries; a service near its limit may also need `drop_late = true`, or callers that do not retry";
 
 const BUDGET: &str = "calls.budget = \"10%\"";
+
+/// A budget for retries that allows more than this hardly bounds the load.
+const LARGEST_BUDGET: Share = Share::from_ppm(200_000);
 
 /// Through how many services the time of a request is followed. Calls may form a cycle.
 const DEPTH: u32 = 2;
@@ -58,6 +61,7 @@ pub(super) fn of(config: &Config, load: &Load) -> Vec<Tradeoff> {
             )
             .cure(LIMIT_RETRIES)
             .for_example(BUDGET),
+        large_budgets(config),
         Tradeoff::when(retries_freely(&load.call), &["call.retries"])
             .gives_up(&["it-recovers"], "the retries of clients multiply the load, which can keep a service overloaded")
             .cure("calls.budget = \"10%\"; this budget in `[config]` bounds the retries of clients too"),
@@ -192,6 +196,32 @@ fn call_keys(config: &Config, setting: &str, is_weak: impl Fn(&CallSettings) -> 
         ("services.*.endpoints.*.calls", endpoints.any(|endpoint| any(&endpoint.calls))),
     ]
     .map(|(table, is_weak)| (intern(&format!("{table}.{setting}")), is_weak))
+}
+
+/// Budgets that allow many retries. That of a call replaces the shared one, so each needs its own cure.
+fn large_budgets(config: &Config) -> Tradeoff {
+    let is_large = |own: &CallSettings| own.budget.is_some_and(|budget| budget.0.share > LARGEST_BUDGET);
+    let retries = |own: &CallSettings| own.or(&config.calls).with_profile().retries > Some(0);
+    let mut lists = Vec::new();
+    for (name, service) in &config.services {
+        let table = format!("services.{}", Document::key(name));
+        let endpoints = service.endpoints.iter();
+        lists.extend(endpoints.map(|(name, it)| (format!("{table}.endpoints.{}", Document::key(name)), &it.calls)));
+        lists.push((table, &service.calls));
+    }
+    let all =
+        || lists.iter().flat_map(|(table, stages)| stages.iter().flat_map(Stage::calls).map(move |it| (table, it)));
+    let uses_shared =
+        retries(&config.calls) || all().any(|(_, call)| call.budget.is_none() && retries(&call.settings()));
+    let is_shared = is_large(&config.calls) && uses_shared;
+    let is_weak = |own: &CallSettings| is_large(own) && retries(own);
+    let own = all().filter(|(_, call)| is_weak(&call.settings()));
+    let own = own.map(|(table, call)| format!("{table}.calls.{}.budget = \"10%\"", Document::key(&call.to)));
+    let cures: BTreeSet<String> = own.chain(is_shared.then(|| BUDGET.to_owned())).collect();
+    let [_, of_services, of_endpoints] = call_keys(config, "budget", is_weak);
+    when_any([("calls.budget", is_shared), of_services, of_endpoints])
+        .gives_up(&["it-recovers"], "a large budget lets retries keep a service overloaded after the fault")
+        .cure(intern(&Vec::from_iter(cures).join(", ")))
 }
 
 /// Queues that hold more requests than their service can answer within the timeout of its callers.

@@ -4,6 +4,7 @@
 //! such as a crash or a wrong clock, before the violation, and if replays of the same seed show that the violation depends on it.
 
 use super::absence;
+use super::bystanders;
 use super::cured::Cured;
 use super::evidence::Replays;
 use super::explicit::explicit;
@@ -79,7 +80,11 @@ fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunR
             }
             None => "No replay has tried this cure.".into(),
         };
-        WeakSetting { replay: Some(replay), ..suspect.0.clone() }
+        let weak = WeakSetting { replay: Some(replay), ..suspect.0.clone() };
+        match suspect.1 {
+            Weakness::Tradeoff(tradeoff) if can_replay => bystanders::left_out(&original, weak, tradeoff),
+            _ => weak,
+        }
     };
     blamed.iter().map(with_replay).collect()
 }

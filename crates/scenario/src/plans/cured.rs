@@ -140,7 +140,7 @@ impl Cured {
     }
 
     /// Postponed faults, and the names of properties that other settings do not have, would count as mistakes.
-    fn file_to_validate(&self) -> Common {
+    pub(super) fn file_to_validate(&self) -> Common {
         let mut file = self.file.clone();
         file.fault.retain(|fault| fault.at <= self.file.duration);
         file.expect = Default::default();
@@ -156,7 +156,7 @@ pub(super) fn config(settings: &dyn AnyConfigured) -> Table {
 }
 
 /// Changes such as `r = 2, calls.budget = "10%"`; `None` if they are other words.
-fn parse(changes: &str) -> Option<Table> {
+pub(super) fn parse(changes: &str) -> Option<Table> {
     format!("{{ {changes} }}").parse::<Value>().ok()?.try_into().ok()
 }
 
@@ -164,11 +164,22 @@ fn merged(mut table: Table, changes: Table) -> Table {
     for (key, change) in changes {
         let value = match (table.remove(&key), change) {
             (Some(Value::Table(inner)), Value::Table(changes)) => merged(inner, changes).into(),
+            (Some(list @ Value::Array(_)), Value::Table(changes)) => with_calls_changed(list, &changes),
             (_, change) => change,
         };
         table.insert(key, value);
     }
     table
+}
+
+/// Changes the calls in a list by the names of their targets, as a variant does.
+fn with_calls_changed(value: Value, changes: &Table) -> Value {
+    let own = value.get("to").and_then(Value::as_str).and_then(|to| changes.get(to)?.as_table());
+    match (value, own) {
+        (Value::Array(list), _) => Value::Array(list.into_iter().map(|it| with_calls_changed(it, changes)).collect()),
+        (Value::Table(call), Some(own)) => merged(call, own.clone()).into(),
+        (value, _) => value,
+    }
 }
 
 /// Lists the keys whose values differ, as `--set` names them.

@@ -10,6 +10,7 @@
 
 mod absence;
 pub(super) mod blame;
+mod bystanders;
 mod clients;
 mod clocks;
 mod cured;

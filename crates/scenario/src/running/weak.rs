@@ -13,6 +13,7 @@ use faultlab_check::{Kind, NO_PANIC};
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{Drift, Share, Span};
 use serde::Serialize;
+use std::fmt;
 use toml::{Table, Value};
 
 /// A setting of a scenario that gives up some of the properties by which it is judged.
@@ -224,7 +225,22 @@ fn drifts(file: &Common, mut nodes: Vec<NodeInfo>) -> Vec<i64> {
 }
 
 /// Of the values that one key stands for, so many are named.
-const MOST_NAMED: usize = 6;
+pub(crate) const MOST_NAMED: usize = 6;
+
+/// One of the values that a key stands for.
+pub(crate) struct Named<'t> {
+    /// The key, with a name in the place of each `*`.
+    pub(crate) key: String,
+    /// The way to it, with the place of each entry of a list.
+    pub(crate) path: Vec<String>,
+    pub(crate) value: &'t Value,
+}
+
+impl fmt::Display for Named<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} = {}", self.key, self.value)
+    }
+}
 
 /// Settings with their values, and the profile if it is their origin.
 pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
@@ -234,7 +250,7 @@ pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured
         let changed = key.contains('*').then(|| settings.tables());
         let found = changed.iter().flatten().chain(&tables).map(|table| values(table, key)).find(|it| !it.is_empty());
         let Some(found) = found else { return format!("no {key}") };
-        let mut named = Vec::from_iter(found.iter().take(MOST_NAMED).map(|(key, value)| format!("{key} = {value}")));
+        let mut named = Vec::from_iter(found.iter().take(MOST_NAMED).map(Named::to_string));
         named.extend((found.len() > MOST_NAMED).then(|| "…".to_owned()));
         named.join(", ")
     };
@@ -248,17 +264,17 @@ pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured
     }
 }
 
-/// The values under a key with dots, each with that key and a name in the place of each `*`.
-fn values<'t>(table: &'t Table, key: &str) -> Vec<(String, &'t Value)> {
+/// The values under a key with dots.
+pub(crate) fn values<'t>(table: &'t Table, key: &str) -> Vec<Named<'t>> {
     let Some((first, rest)) = key.split_once('.') else {
-        return Vec::from_iter(table.get(key).map(|value| (key.to_owned(), value)));
+        return Vec::from_iter(table.get(key).map(|value| Named { key: key.into(), path: vec![key.into()], value }));
     };
     let inner = table.iter().filter(|(name, _)| first == "*" || *name == first);
-    inner.flat_map(|(name, inner)| below(name, values_within(inner, rest))).collect()
+    inner.flat_map(|(name, inner)| below(Some(name), name, values_within(inner, rest))).collect()
 }
 
 /// The same in a table, or in the entries of a list. If several entries have the key, each is named by its target or its place.
-fn values_within<'t>(inner: &'t Value, key: &str) -> Vec<(String, &'t Value)> {
+fn values_within<'t>(inner: &'t Value, key: &str) -> Vec<Named<'t>> {
     let entries = match inner {
         Value::Table(table) => return values(table, key),
         Value::Array(entries) => entries,
@@ -266,13 +282,21 @@ fn values_within<'t>(inner: &'t Value, key: &str) -> Vec<(String, &'t Value)> {
     };
     let mut found = Vec::from_iter(entries.iter().enumerate().map(|(place, it)| (place, values_within(it, key))));
     found.retain(|(_, values)| !values.is_empty());
-    if found.len() == 1 {
-        return found.swap_remove(0).1;
-    }
-    let name = |place: usize| entries[place].get("to").and_then(Value::as_str).map_or(place.to_string(), str::to_owned);
-    found.into_iter().flat_map(|(place, values)| below(&name(place), values)).collect()
+    let are_several = found.len() > 1;
+    let within = |(place, values): (usize, Vec<Named<'t>>)| {
+        let number = place.to_string();
+        let name = entries[place].get("to").and_then(Value::as_str).unwrap_or(&number);
+        below(are_several.then_some(name), &number, values)
+    };
+    found.into_iter().flat_map(within).collect()
 }
 
-fn below<'t>(name: &str, values: Vec<(String, &'t Value)>) -> Vec<(String, &'t Value)> {
-    values.into_iter().map(|(key, value)| (format!("{name}.{key}"), value)).collect()
+fn below<'t>(name: Option<&str>, step: &str, mut values: Vec<Named<'t>>) -> Vec<Named<'t>> {
+    for Named { key, path, .. } in &mut values {
+        if let Some(name) = name {
+            *key = format!("{name}.{key}");
+        }
+        path.insert(0, step.to_owned());
+    }
+    values
 }

@@ -15,6 +15,7 @@ const FORGOTTEN: &[&str] = &[
     "money-is-conserved",
     "nothing-is-overdrawn",
     "orders-add-up",
+    "work-ends-when-healthy",
 ];
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
