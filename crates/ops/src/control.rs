@@ -1,6 +1,6 @@
 //! How a caller bounds an operation, follows it and stops it.
 
-use crate::{Cancellation, Error, Loaded, Result};
+use crate::{Cancellation, Error, Loaded, Result, impact};
 use faultlab_check::exhaustive;
 use faultlab_scenario::Class;
 use faultlab_search::explore::outcome::Outcome;
@@ -44,6 +44,20 @@ pub enum Progress<'a> {
         done: u64,
         /// How many there will be, if that is known. The number may grow.
         planned: Option<u64>,
+    },
+    /// `impact` has tried a failure of the system as it is. Its cures come later.
+    #[non_exhaustive]
+    Failure {
+        /// What failed.
+        target: &'a impact::Target,
+        /// How.
+        fault: impact::Fault,
+        /// What that cost.
+        loss: &'a impact::Loss,
+        /// How many failures have been tried, with this one.
+        done: u64,
+        /// How many there are.
+        planned: u64,
     },
     /// A sweep waits for this seed. With one thread, its run has not begun yet.
     #[non_exhaustive]

@@ -1,7 +1,7 @@
 //! The results of `impact`.
 
 use faultlab_core::engine::{Share, Span};
-use faultlab_ops::impact::{Comparison, Difference, Fault, Harm, Loss, Part, Ranking, Row, Tried};
+use faultlab_ops::impact::{Comparison, Difference, Fault, Harm, Loss, Part, Ranking, Row, Target, Tried};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -56,6 +56,18 @@ pub fn comparison(comparison: &Comparison, folder: Option<&Path>) -> Value {
         "better": comparison.better.iter().map(difference).collect::<Vec<_>>(),
     });
     value
+}
+
+/// One failure, before the ranking is complete.
+pub fn failure(target: &Target, fault: Fault, loss: &Loss) -> Value {
+    json!({
+        "target": target.name,
+        "kind": target.scope.name(),
+        "instances": target.scope.instances(),
+        "assumed": target.assumed,
+        "fault": fault.name(),
+        "result": numbers(loss),
+    })
 }
 
 fn row(row: &Row, folder: Option<&Path>) -> Value {

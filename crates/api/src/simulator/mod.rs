@@ -58,7 +58,7 @@ impl Limits {
 /// | `figure` | `source`, `charts`, `gauges` | `summary` without causes; for charts, a `trace` of faults and roles, and `samples` of operations and counters |
 /// | `sweep` | `source`, `from`, `seeds`, `fail_fast` | `summary`, and the first `failure` |
 /// | `shrink` | `source`, `property`, `runs` | `summary`, and the `text` of the smallest scenario |
-/// | `impact` | `source`, `for`, `cures` | `summary` |
+/// | `impact` | `source`, `for`, `cures` | `summary`; in `scenarios`, a text for each of its `rows` and `events`, with a variant for each fault and cure |
 /// | `capacity` | `source`, `vary`, `seeds` | `summary` |
 /// | `schema` | `pattern` | its JSON Schema |
 /// | `study` | `name`, `set`, `trials` | what was expected and measured |

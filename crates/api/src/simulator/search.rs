@@ -2,6 +2,7 @@
 
 use crate::refusal::{Refusal, Result};
 use crate::results;
+use faultlab_ops::impact::Row;
 use faultlab_ops::{self as ops, Control, Loaded, Progress};
 use serde_json::{Value, json};
 use std::ops::Range;
@@ -17,6 +18,9 @@ pub(super) fn progress(progress: Progress<'_>) -> Option<Value> {
             Some(json!({ "pass": now.pass, "runs": now.runs, "accepted": now.accepted, "faults": now.size.faults }))
         }
         Progress::Steps { done, planned, .. } => Some(json!({ "done": done, "planned": planned })),
+        Progress::Failure { target, fault, loss, done, planned, .. } => {
+            Some(json!({ "done": done, "planned": planned, "failure": results::impact::failure(target, fault, loss) }))
+        }
         _ => None,
     }
 }
@@ -46,7 +50,10 @@ pub(super) fn impact(loaded: &Loaded, lasts: Option<&str>, cures: Option<usize>,
     options.lasts = lasts.map(str::parse).transpose().map_err(no_time)?;
     options.cures = cures.unwrap_or(options.cures);
     let ranking = ops::impact(loaded, &options, control)?;
-    Ok(json!({ "summary": results::impact::json(&ranking, None) }))
+    let text = |row| Ok(ranking.scenario(row)?.text(&[]));
+    let texts = |rows| <[Row]>::iter(rows).map(text).collect::<ops::Result<Vec<String>>>();
+    let scenarios = json!({ "rows": texts(&ranking.rows)?, "events": texts(&ranking.events)? });
+    Ok(json!({ "summary": results::impact::json(&ranking, None), "scenarios": scenarios }))
 }
 
 pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, control: &mut Control) -> Result {

@@ -109,7 +109,7 @@ fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Con
     let all = all.flat_map(|(target, faults)| faults.iter().map(move |fault| (target, *fault)));
     let trials: Vec<Trial> = all.map(|(target, fault)| (&experiment, target, fault)).collect();
     let mut runner = Runner::new(control);
-    let mut losses = runner.run(&trials)?.into_iter();
+    let mut losses = runner.run_aloud(&trials)?.into_iter();
     let mut row = |target, faults: &[Fault]| -> Result<Row> {
         let own: Vec<_> = faults.iter().zip(losses.by_ref()).map(|(fault, loss)| Ok((*fault, loss?))).collect();
         Ok(Row { target, losses: own.into_iter().collect::<Result<_>>()?, cures: Vec::new() })

@@ -3,7 +3,7 @@
 use super::experiment::Experiment;
 use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
 use super::{Cure, Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, headroom, manifests, targets};
-use crate::{Control, Result, changes};
+use crate::{Control, Error, Progress, Result, changes};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 /// Against how many failures of other rows a cure is tried, at most.
@@ -18,6 +18,10 @@ pub(super) struct Runner<'r, 'c> {
 /// A failure in a system.
 pub(super) type Trial<'t> = (&'t Experiment, &'t Target, Fault);
 
+fn attempt((experiment, target, fault): Trial) -> Result<Loss> {
+    experiment.run(target, fault)
+}
+
 /// A cure with the system that has it. That has its own healthy runs, so it gives the numbers that the user gets who pastes the cure.
 type Candidate = (Tried, Experiment);
 
@@ -27,10 +31,21 @@ impl<'r, 'c> Runner<'r, 'c> {
     }
 
     fn each<T: Send>(&mut self, count: usize, work: &(dyn Fn(usize) -> T + Sync)) -> Result<Vec<T>> {
+        self.each_heard(count, work, &mut |_, _, _| Ok(()))
+    }
+
+    /// The same, where `hear` gets each result at once, with its number.
+    fn each_heard<T: Send>(
+        &mut self,
+        count: usize,
+        work: &(dyn Fn(usize) -> T + Sync),
+        hear: &mut dyn FnMut(&mut Control<'c>, usize, &T) -> Result<()>,
+    ) -> Result<Vec<T>> {
         let planned = Some(self.done + count);
         self.control.step(self.done, planned)?;
         let mut results = Vec::new();
         self.control.each(count, work, &mut |control, result| {
+            hear(control, results.len(), &result)?;
             results.push(result);
             self.done += 1;
             control.step(self.done, planned)
@@ -40,9 +55,18 @@ impl<'r, 'c> Runner<'r, 'c> {
 
     /// The losses in the same order. A trial has an error if its changes contradict the file's own settings.
     pub(super) fn run(&mut self, trials: &[Trial]) -> Result<Vec<Result<Loss>>> {
-        self.each(trials.len(), &|number| {
-            let (experiment, target, fault) = trials[number];
-            experiment.run(target, fault)
+        self.each(trials.len(), &|number| attempt(trials[number]))
+    }
+
+    /// The same, and the caller hears of each loss.
+    pub(super) fn run_aloud(&mut self, trials: &[Trial]) -> Result<Vec<Result<Loss>>> {
+        self.each_heard(trials.len(), &|number| attempt(trials[number]), &mut |control, number, loss| {
+            let ((_, target, fault), Ok(loss)) = (trials[number], loss) else { return Ok(()) };
+            let (done, planned) = (number as u64 + 1, trials.len() as u64);
+            control
+                .report(Progress::Failure { target, fault, loss, done, planned })
+                .continue_value()
+                .ok_or(Error::Cancelled)
         })
     }
 
