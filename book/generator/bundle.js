@@ -8,6 +8,7 @@ import { build } from 'esbuild';
 import { parse } from 'smol-toml';
 import { readChallenges } from './challenges.js';
 import { ROOT, ask, faultlab, pattern, read } from './faultlab.js';
+import { readCatalogue } from './pages.js';
 import { recording } from './recording.js';
 import { MODULES, SITE } from './site.js';
 
@@ -57,6 +58,7 @@ const site = {
 fs.writeFileSync(join(WEB, 'site.json'), JSON.stringify(site));
 fs.writeFileSync(join(WEB, 'recorded.txt'), recording());
 fs.writeFileSync(join(WEB, 'challenges.json'), JSON.stringify(readChallenges()));
+fs.writeFileSync(join(WEB, 'stories.json'), JSON.stringify(Object.fromEntries(readCatalogue().pages.flatMap(({ id, story }) => (story ? [[story, id]] : [])))));
 fs.writeFileSync(join(WEB, 'catalogue.json'), JSON.stringify(patterns.map(describe)));
 
 await build({

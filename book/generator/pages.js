@@ -10,7 +10,7 @@ import { Mistake, oneOf } from './text.js';
  * @typedef {Path & { kind: string }} Group
  * @typedef {{ kind: string, page: string, why: string }} Relation
  * @typedef {{ symptom: string, cause: string, tell: string, cure: string, fails: string, cured: string, number?: string }} Cause
- * @typedef {{ id: string, group: Group, markdown: string, name: string, zh: string, summary: string, level: string, aliases: string[],
+ * @typedef {{ id: string, group: Group, markdown: string, name: string, zh: string, summary: string, level: string, story?: string, aliases: string[],
  *   goals: string[], faults: string[], products: string[], patterns: string[], lessons: string[], properties: string[], bugs: string[],
  *   studies: string[], settings: string[], relation: Relation[], cause: Cause[], practice: { do: string, dont: string, run?: string }[],
  *   question: { ask: string, answer: string }[], term: { name: string, zh?: string, meaning: string }[],
@@ -86,7 +86,7 @@ export function readCatalogue(only) {
 /** @param {string} id @param {Group} group @param {Catalogue} catalogue @returns {Page} */
 function readPage(id, group, catalogue) {
   const file = parse(read(`${FOLDER}/${id}/page.toml`));
-  checkKeys(file, [...TEXTS, ...[...LISTS, ...Object.keys(TABLES)].map((key) => `${key}?`)]);
+  checkKeys(file, [...TEXTS, ...['story', ...LISTS, ...Object.keys(TABLES)].map((key) => `${key}?`)]);
   for (const key of [...LISTS, ...Object.keys(TABLES)]) {
     file[key] ??= [];
     if (!Array.isArray(file[key])) throw new Mistake(`"${key}" is a list: write ${key in TABLES ? `[[${key}]]` : `${key} = [..]`}`);

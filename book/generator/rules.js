@@ -55,6 +55,7 @@ export function mistakesOf(page) {
       'a figure of a sequence': kinds.includes('sequence'),
       'a figure of runs with "cures"': figures.some(({ cures }) => cures?.length),
       'a block of code': page.markdown.includes('```code\n'),
+      'a "story"': page.story,
       '"properties"': page.properties.length,
       'a [[practice]]': page.practice.length,
       'three of [[question]]': page.question.length === 3,

@@ -1,6 +1,7 @@
 // The template of a page: the written sections in their order, and the generated ones between them.
 import { bugsOf, propertiesOf, seedsToFind, settingsOf, studiesOf } from './facts.js';
 import { drawBlocks, figuresOf, kindOf } from './figures/index.js';
+import { story } from './figures/story.js';
 import { FOLDER, RELATIONS, at, linkTo } from './pages.js';
 import { propertyTest } from './property-test.js';
 import { Run, fillInNumbers } from './runs.js';
@@ -9,7 +10,7 @@ import { apart, blocks, capital, commands, escape, folded, groupBy, list, plain,
 /**
  * @typedef {import('./pages.js').Page} Page
  * @typedef {import('./pages.js').Catalogue} Catalogue
- * @typedef {{ heading: string, written?: 'must' | 'may', add?: (page: Page, catalogue: Catalogue) => string }} Section
+ * @typedef {{ heading: string, written?: 'must' | 'may', open?: (page: Page) => string, add?: (page: Page, catalogue: Catalogue) => string }} Section
  */
 
 /** @param {string[]} headings @returns {Section[]} */
@@ -29,7 +30,7 @@ const TEMPLATES = {
     ...written('What it is', 'When not to use it', 'How it works'),
     { heading: 'What it guarantees', written: 'must', add: properties },
     { heading: 'The formula', written: 'must', add: furtherStudies },
-    ...written('See it fail'),
+    { heading: 'See it fail', written: 'must', open: (page) => (page.story ? story(page.story) : '') },
     { heading: 'Implementation', written: 'must', add: settings },
     { heading: 'Tests', add: tests },
     ...written('In production'),
@@ -64,8 +65,8 @@ export function templateOf(page) {
 export function render(page, catalogue) {
   const file = `${FOLDER}/${page.id}/page`;
   const own = sectionsOf(drawBlocks(`${file}.md`, page.markdown, page.patterns[0]));
-  const sections = templateOf(page).map(({ heading, add }) => {
-    const text = blocks(own.get(heading), add && at(`${file}.toml`, () => add(page, catalogue)));
+  const sections = templateOf(page).map(({ heading, open, add }) => {
+    const text = blocks(open && at(`${file}.toml`, () => open(page)), own.get(heading), add && at(`${file}.toml`, () => add(page, catalogue)));
     return text && `## ${heading}\n\n${text}`;
   });
   return at(`${file}.md`, () => fillInNumbers(blocks(`# ${page.name}`, opening(page, catalogue), own.get(''), ...sections)));

@@ -127,13 +127,14 @@
     }
   }
 
-  /** Loads the scripts of live figures and of lessons. A page that was opened from a disk cannot, and stays as it is. */
+  /** Loads the scripts of live figures, stories and lessons. A page that was opened from a disk cannot, and stays as it is. */
   function addSimulator() {
     const root = /** @type {HTMLScriptElement} */ (document.currentScript).src.replace(/theme\/[^/]*$/, '');
     const { lang } = document.documentElement;
     const edition = lang === 'en' ? '' : `${lang}/`;
     const canRun = typeof WebAssembly !== 'undefined' && location.protocol !== 'file:' && !location.pathname.endsWith('/print.html');
     if (canRun && document.querySelector('[data-live]')) import(`${root}web/figures.js`).catch(() => {});
+    if (canRun && document.querySelector('[data-story]')) import(`${root}web/embedded-story.js`).catch(() => {});
     if (canRun && location.href.startsWith(`${root}${edition}lessons/`)) import(`${root}web/lesson.js`).catch(() => {});
   }
 

@@ -41,6 +41,11 @@ export function challenges() {
   return get('challenges.json', (response) => response.json());
 }
 
+/** The page of the catalogue that has each story. @returns {Promise<Record<string, string>>} */
+export function storyPages() {
+  return get('stories.json', (response) => response.json());
+}
+
 /** @param {string} name Such as `raft/leader_isolated`. It may come from a link. */
 export async function scenarioText(name) {
   if (!/^\w+(\/\w+)+$/.test(name)) throw new Refusal('input', t`there is no scenario "${name.slice(0, 80)}"`, t`choose one from the list`);

@@ -105,10 +105,12 @@ export function catalogues(pages) {
 
 /** The catalogues that a page needs before its scripts run. Scripts load the others. @param {{ url: string, html: string }} page */
 export function cataloguesOf(page) {
-  if (['index.html', 'playground.html'].includes(page.url)) return ['explorer', 'playground'];
+  if (['index.html', 'playground.html', 'story.html'].includes(page.url)) return ['explorer', 'playground'];
   if (page.url === 'explorer.html') return ['explorer'];
   if (page.url === 'toc.html') return [];
-  return ['page', ...(page.url.startsWith('lessons/') ? ['lesson', 'explorer'] : []), ...(hasLiveFigures(page) ? [figuresOf(page.url), 'figures'] : [])];
+  const isLesson = page.url.startsWith('lessons/');
+  const hasCluster = isLesson || (page.url !== 'print.html' && page.html.includes('data-story='));
+  return ['page', ...(isLesson ? ['lesson'] : []), ...(hasCluster ? ['explorer'] : []), ...(hasLiveFigures(page) ? [figuresOf(page.url), 'figures'] : [])];
 }
 
 /** @param {string} text */

@@ -8,7 +8,7 @@ import { ROOT, pattern, read } from '../../faultlab.js';
 import { isDistinct, rustFiles, stringsIn, stringsOf } from './rust.js';
 
 /** @typedef {import('./interface.js').Text} Text */
-/** @typedef {{ title?: string, about?: string, variants?: Record<string, Scenario> }} Scenario */
+/** @typedef {{ title?: string, about?: string, story?: import('../../figures/story.js').Story, variants?: Record<string, Scenario> }} Scenario */
 
 /** Files that word a violation, although another file reports it. */
 const CHECKING = /\/(?:properties|liveness|keyspace\/ledger|reasons|conflict)[/.]/;
@@ -33,9 +33,10 @@ export function titles({ name, summary }) {
 /** What the playground shows about a pattern's scenarios and planted bugs. @param {string} name */
 export function descriptions(name) {
   const scenarios = [...scenariosOf(name), ...(name === 'raft' ? [scenarioOf(START)] : [])];
-  const ofScenarios = scenarios.flatMap(({ title, about, variants = {} }) => [
+  const ofScenarios = scenarios.flatMap(({ title, about, story, variants = {} }) => [
     ...noted('A title', [title]),
     ...noted('', [about]),
+    ...noted('A caption of a story', [...story?.step ?? [], ...story?.cured ?? []].map(({ say }) => say)),
     ...Object.entries(variants).flatMap(([variant, own]) => [...noted('A variant', [variant]), ...noted('', [own.title, own.about])]),
   ]);
   return [...ofScenarios, ...noted('A planted bug', pattern(name).bugs.map(({ about }) => about))];
