@@ -104,6 +104,7 @@ const MODULES: &[Module] = &modules![
     "cluster/pictures/slots.js",
     "cluster/pictures/drawing.js",
     "cluster/pictures/tables.js",
+    "cluster/pictures/requests.js",
     "cluster/pictures/service.js",
     "cluster/side.js",
     "cluster/view.js",

@@ -1,7 +1,7 @@
 // The services of a call graph, each with its instances and its queue. Requests flow to the right, or downwards where that fits better.
 import { between } from './geometry.js';
 import { html, set } from '../graph/elements.js';
-import { amount, SIGNS } from '../graph/words.js';
+import { amount, latency, SIGNS } from '../graph/words.js';
 import { familyName } from '../run/families.js';
 import { T } from '../text/strings.js';
 import { recognised } from '../text/gettext.js';
@@ -93,9 +93,12 @@ export class Calls {
       const pips = statuses.map(({ down, paused, impaired, role }) => (down ? 'down' : paused || impaired.length > 0 || role !== 'ready' ? 'impaired' : 'up'));
       const down = pips.length > 0 && pips.every((pip) => pip === 'down');
       const tone = service.tone[this.slice];
-      const caption = down ? T.down : SIGNS[tone] + recognised('services', service.caption[this.slice]);
+      // Users who all wait have no failures yet, and are not well.
+      const allWait = target.client && service.requests[this.slice] > 0 && service.ok[this.slice] + service.failed[this.slice] === 0;
+      const caption = down ? T.down : SIGNS[tone] + (allWait ? T.cluster.noAnswers : recognised('services', service.caption[this.slice]));
       const queue = service.queue[this.slice];
-      const shown = [caption, queue, pips].join();
+      const p99 = target.client ? service.p99[this.slice] : null;
+      const shown = [caption, queue, pips, p99].join();
       if (shown === target.shown) return;
       target.shown = shown;
       const bar = html('i');
@@ -103,7 +106,7 @@ export class Calls {
       const instances = pips.length > PIPS ? [T.cluster.instances(pips.filter((pip) => pip !== 'down').length, pips.length)] : pips.map((pip) => html('i', { class: `is-${pip}` }));
       const below = [html('span', { class: 'cv-pips' }, ...instances), html('span', { class: 'cv-queue' }, html('span', {}, bar), T.cluster.queue(amount(queue)))];
       set(target.element, { 'data-tone': tone, 'data-role': down ? 'down' : 'service', 'aria-label': T.cluster.node(target.name, caption) })
-        .replaceChildren(html('b', {}, target.name), html('span', {}, caption), ...(target.client ? [] : below));
+        .replaceChildren(html('b', {}, target.name), html('span', {}, caption), ...(target.client ? [html('span', {}, p99 === null ? '' : `p99 ${latency(p99)}`)] : below));
     });
   }
 

@@ -190,6 +190,11 @@ export class Ring {
     const { scene, targets } = this;
     const bySize = [...this.islands].sort((one, other) => other.length - one.length);
     if (bySize.length > 1) bySize.forEach((island, number) => pen.island(island.map((node) => targets[node].point), this.disc + 15, number));
+    // A client keeps its place, and stands on the ground of the only side that it reaches.
+    for (const client of bySize.length > 1 ? scene.clients : []) {
+      const reached = bySize.filter(([server]) => !scene.isCut(this.faults, client, server));
+      if (reached.length === 1) pen.island([targets[client].point], targets[client].radius + 9, bySize.indexOf(reached[0]));
+    }
     if (scene.servers.length > LINKED) pen.arc(this.centre, this.radius, 1, pen.palette.grid, 1);
     for (const island of scene.servers.length <= LINKED ? this.islands : []) {
       island.forEach((from, place) => island.slice(place + 1).forEach((to) => {

@@ -1,6 +1,7 @@
 // What stands beside the cluster: the pattern's own picture, the state of a chosen node, and the key events.
 import { DrawingPicture } from './pictures/drawing.js';
 import { LogsPicture } from './pictures/logs.js';
+import { RequestsPicture } from './pictures/requests.js';
 import { ServicePicture } from './pictures/service.js';
 import { SlotsPicture } from './pictures/slots.js';
 import { TablesPicture } from './pictures/tables.js';
@@ -33,7 +34,7 @@ export class Side {
 
   /** Begins again, for another run, size or theme. */
   reset() {
-    const { scene, chronicle, colours, guide: { step } } = this.view;
+    const { scene, chronicle, colours, guide: { step, failing } } = this.view;
     const { pattern, summary } = scene.model.head;
     const hasPanels = summary.drawing?.panels.length > 0;
     const hasTables = scene.narration.tables.length > 0;
@@ -42,10 +43,11 @@ export class Side {
     /** @type {{text: string}[]} */
     const causes = this.hasEvents && !step ? summary.graph?.causes.slice(0, 2) ?? [] : [];
     const hasEvents = this.hasEvents && !step && chronicle.keys.length > 0;
-    const service = step && summary.graph ? new ServicePicture(summary.graph, step.caption) : null;
+    const service = step && summary.graph ? new ServicePicture(summary.graph, step.caption, failing?.head.summary.graph) : null;
     this.element.hidden = !(hasEvents || service || causes.length > 0 || hasPanels || hasTables || pattern === 'raft' || pattern === 'shards' || this.chosen);
     const width = Math.max(240, this.element.clientWidth - 36);
     this.pictures = hasTables ? [new TablesPicture(scene.narration, colours.palette)] : [];
+    if (step && pattern === 'raft') this.pictures.push(new RequestsPicture(scene.model));
     if (hasPanels) this.pictures.push(new DrawingPicture(scene, colours.palette, width));
     else if (pattern === 'raft') this.pictures.push(new LogsPicture(scene, colours.palette, width));
     else if (pattern === 'shards') this.pictures.push(new SlotsPicture(scene, colours.palette));

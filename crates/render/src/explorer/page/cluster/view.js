@@ -157,7 +157,7 @@ export class ClusterView {
   reset() {
     this.element.dataset.theme = this.dark ? 'dark' : 'light';
     this.element.classList.toggle('is-led', this.guide.leads);
-    this.colours = coloursOf(this.scene.model, this.dark);
+    this.colours = coloursOf(this.scene.model, this.dark, this.guide.failing);
     this.stage.colours = this.colours;
     this.legend.replaceChildren(...[...this.colours.kinds].slice(0, MOST_KINDS).map(([kind, colour]) => {
       const dot = html('i');
@@ -233,11 +233,12 @@ export function prefersStill() {
   return matchMedia('(prefers-reduced-motion: reduce)').matches;
 }
 
-/** @param {Model} model @param {boolean} dark @returns {import('./stage.js').Colours} */
-function coloursOf(model, dark) {
+/** @param {Model} model @param {boolean} dark @param {Model | null} [before] A run whose colours are kept. @returns {import('./stage.js').Colours} */
+function coloursOf(model, dark, before) {
   const colours = palette(dark);
   const roles = [...roleColours(model, colours)].map(([name, colour]) => /** @type {[string, string]} */ ([model.head.names[name], colour]));
   // In the order of their first use, which a fault later in the run does not change.
-  const kinds = [...model.kinds].sort((one, other) => one.name - other.name);
-  return { palette: colours, roles: new Map(roles), kinds: kindColours([{ kinds }], colours) };
+  const runs = [before ?? model, model].map(({ kinds }) => ({ kinds: [...kinds].sort((one, other) => one.name - other.name) }));
+  const kinds = [...kindColours(runs, colours)].filter(([kind]) => model.kinds.some(({ word }) => word === kind));
+  return { palette: colours, roles: new Map(roles), kinds: new Map(kinds) };
 }

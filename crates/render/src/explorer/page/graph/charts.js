@@ -37,9 +37,10 @@ export function plot(graph, lines, most = highest(lines)) {
 
 /**
  * A chart with its values in the chosen slice.
- * @param {Graph} graph @param {number} slice @param {keyof typeof WORDS.charts} name @param {Line[]} lines @param {(value: number) => string} format @param {number} [most]
+ * @param {Graph} graph @param {number} slice @param {keyof typeof WORDS.charts} name @param {Line[]} lines @param {(value: number) => string} format @param {number} least The least value at the top.
  */
-function chart(graph, slice, name, lines, format, most = highest(lines)) {
+function chart(graph, slice, name, lines, format, least) {
+  const most = Math.max(least, highest(lines));
   const drawing = plot(graph, lines, most);
   const [from, to] = during(graph, slice);
   drawing.append(svg('path', { class: 'cursor', d: `M${(from + to) / 2 / (graph.end || 1) * SIZE},0V${SIZE}` }));
@@ -47,14 +48,16 @@ function chart(graph, slice, name, lines, format, most = highest(lines)) {
     const value = line.values[slice];
     return html('span', {}, html('i', { class: line.look }), `${line.name} `, html('b', {}, value === null ? '–' : format(value)));
   });
-  return html('figure', { 'data-chart': name },
+  return html('figure', { 'data-chart': name, 'data-top': most },
     html('figcaption', {}, html('b', {}, WORDS.charts[name]), html('span', { class: 'muted' }, `0 – ${format(most)}`)),
     drawing,
     html('div', { class: 'values' }, ...keys));
 }
 
-/** The charts of the chosen service. @param {Graph} graph @param {import('./data.js').Choice} choice */
-export function charts(graph, { slice, node }) {
+/** The charts of the chosen service. @param {Graph} graph @param {import('./data.js').Choice} choice @param {Record<string, number>} [tops] The least scale of each. */
+export function charts(graph, { slice, node }, tops = {}) {
+  /** @type {(name: keyof typeof WORDS.charts, lines: Line[], format: (value: number) => string, least?: number) => HTMLElement} */
+  const one = (name, lines, format, least = tops[name] ?? 0) => chart(graph, slice, name, lines, format, least);
   const service = graph.nodes[node];
   const { lines: names } = WORDS;
   const requests = [
@@ -63,15 +66,15 @@ export function charts(graph, { slice, node }) {
   ];
   if (service.retries.some(Boolean)) requests.push({ name: names.retries, look: 'second', values: perSecond(graph, service.retries) });
   const quantiles = [{ name: 'p50', look: 'first', values: service.p50 }, { name: 'p99', look: 'second', values: service.p99 }];
-  const all = [chart(graph, slice, 'requests', requests, amount), chart(graph, slice, 'latency', quantiles, latency)];
+  const all = [one('requests', requests, amount), one('latency', quantiles, latency)];
   if (service.kind === 'users') return all;
 
   const busy = [{ name: names.own, look: 'first', values: service.busy }];
   if (service.occupied.some((share, place) => share > service.busy[place])) busy.push({ name: names.occupied, look: 'second', values: service.occupied });
-  if (service.kind !== 'queue') all.push(chart(graph, slice, 'busy', busy, (share) => `${share}%`, 100));
-  all.push(chart(graph, slice, 'queue', [{ name: names.longest, look: 'first', values: service.queue }], amount));
+  if (service.kind !== 'queue') all.push(one('busy', busy, (share) => `${share}%`, 100));
+  all.push(one('queue', [{ name: names.longest, look: 'first', values: service.queue }], amount));
   if (new Set(service.instances).size > 1) {
-    all.push(chart(graph, slice, 'instances', [{ name: names.serving, look: 'first', values: service.instances }], amount));
+    all.push(one('instances', [{ name: names.serving, look: 'first', values: service.instances }], amount));
   }
   return all;
 }

@@ -231,6 +231,8 @@ export const T = Object.freeze({
       world: (text) => t`${text[0].toUpperCase() + text.slice(1)}.`,
       other: (node, text) => `${node} ${text}`,
     },
+    requests: { title: t`What the clients were told`, waits: t`waits`, value: (value) => t`answer: ${value}` },
+    noAnswers: t`no answers`,
     tables: { ended: (time) => t`The run is too long to show its state after ${time}.` },
     logs: {
       title: t`Logs`, committed: t`committed`, open: t`not yet`, terms: t`numbers are terms`, snapshot: 'S',

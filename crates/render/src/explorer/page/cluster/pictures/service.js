@@ -8,11 +8,17 @@ import { html } from '../../graph/elements.js';
 const CHARTS = { requests: 'requests', failed: 'requests', p99: 'latency', busy: 'busy', queue: 'queue', instances: 'instances' };
 
 export class ServicePicture {
-  /** @param {import('../../graph/data.js').Graph} graph @param {import('../story/moments.js').Caption} caption */
-  constructor(graph, caption) {
+  /**
+   * @param {import('../../graph/data.js').Graph} graph @param {import('../story/moments.js').Caption} caption
+   * @param {import('../../graph/data.js').Graph} [failing] The run without the cure. On its scales, the reader sees what the cure has gained.
+   */
+  constructor(graph, caption, failing) {
     this.graph = graph;
     this.node = Math.max(0, serviceOf(graph, caption));
-    this.wanted = [...new Set([...Object.keys(caption.when).map((number) => CHARTS[number]), 'requests', 'latency'])].slice(0, 2);
+    const same = failing ? serviceOf(failing, caption) : -1;
+    const before = failing && same >= 0 ? charts(failing, { slice: 0, node: same }) : [];
+    this.tops = Object.fromEntries(before.map(({ dataset }) => [dataset.chart, Number(dataset.top)]));
+    this.wanted = [...new Set([...Object.keys(caption.when).map((number) => CHARTS[number]), 'requests', 'latency'])];
     this.element = html('section', { class: 'cv-charts' });
     this.slice = -1;
   }
@@ -23,8 +29,8 @@ export class ServicePicture {
     const slice = Math.min(Math.floor(time / graph.slice), slices(graph) - 1);
     if (slice === this.slice) return;
     this.slice = slice;
-    const all = charts(graph, { slice, node });
+    const all = charts(graph, { slice, node }, this.tops);
     this.element.style.setProperty('--future', `${Math.max(0, 100 - (100 * (slice + 1) * graph.slice) / graph.end)}%`);
-    this.element.replaceChildren(html('h3', {}, graph.nodes[node].name), ...this.wanted.flatMap((name) => all.filter(({ dataset }) => dataset.chart === name)));
+    this.element.replaceChildren(html('h3', {}, graph.nodes[node].name), ...this.wanted.flatMap((name) => all.filter(({ dataset }) => dataset.chart === name)).slice(0, 2));
   }
 }
