@@ -13,6 +13,8 @@ const LABELLED = 10;
 const LINKED = 12;
 /** If servers stand closer than this on the ring, their labels would lie under their neighbours. */
 const LABEL_WIDTH = 70;
+/** In a smaller ring, long labels of neighbours would overlap. */
+const CRAMPED = 105;
 /** The gap between two sides, in places of servers. */
 const GAP = 0.75;
 /** The width of a letter of a name in its smallest size, about. */
@@ -97,7 +99,7 @@ export class Ring {
       if (state.timer) this.timers.set(node, state.timer);
       const role = status.down ? T.down : [status.trouble || status.role, status.paused && T.paused, ...status.impaired].filter(Boolean).join(', ');
       // Tables say the same in plainer words, and a trouble may need two lines.
-      const line = scene.narration.tables.length > 0 || status.trouble ? '' : oneLine(state.lines, this.isWide ? 22 : 17);
+      const line = scene.narration.tables.length > 0 || status.trouble ? '' : oneLine(state.lines, this.isWide ? 22 : this.radius < CRAMPED ? 11 : 17);
       const fill = status.trouble ? colours.palette.wrong : colours.roles.get(status.role) ?? colours.palette.roles.node;
       const shown = [role, line, state.inbox, fill, labelled].join();
       if (shown === target.shown) return;

@@ -47,7 +47,7 @@ export class Side {
     this.element.hidden = !(hasEvents || service || causes.length > 0 || hasPanels || hasTables || pattern === 'raft' || pattern === 'shards' || this.chosen);
     const width = Math.max(240, this.element.clientWidth - 36);
     this.pictures = hasTables ? [new TablesPicture(scene.narration, colours.palette)] : [];
-    if (step && pattern === 'raft') this.pictures.push(new RequestsPicture(scene.model));
+    if (step && pattern === 'raft') this.pictures.push(new RequestsPicture(scene));
     if (hasPanels) this.pictures.push(new DrawingPicture(scene, colours.palette, width));
     else if (pattern === 'raft') this.pictures.push(new LogsPicture(scene, colours.palette, width));
     else if (pattern === 'shards') this.pictures.push(new SlotsPicture(scene, colours.palette));

@@ -9,9 +9,10 @@ const MOST = 4;
 const INKS = ['done', 'pending', 'pending'];
 
 export class RequestsPicture {
-  /** @param {import('../scene.js').Model} model */
-  constructor(model) {
+  /** @param {import('../scene.js').Scene} scene */
+  constructor({ model, narration }) {
     this.model = model;
+    this.harms = narration.harms;
     this.element = html('section', { class: 'cv-tables' });
   }
 
@@ -24,7 +25,8 @@ export class RequestsPicture {
       // An answer ends with its place in the log, which the client does not care about.
       const value = isOpen ? '' : textOf(run, end[operation]).replace(/ at \d+$/, '');
       const told = isOpen ? T.cluster.requests.waits : result[operation] === 0 && value !== 'done' ? T.cluster.requests.value(value) : T.results[result[operation]];
-      const cells = [html('span', {}, textOf(run, begin[operation])), html('span', { 'data-ink': isOpen ? 'quiet' : INKS[result[operation]] }, told)];
+      const ink = isOpen ? 'quiet' : this.harms.includes(this.model.eventOf(end[operation]).end) ? 'wrong' : INKS[result[operation]];
+      const cells = [html('span', {}, textOf(run, begin[operation])), html('span', { 'data-ink': ink }, told)];
       return [html('dt', {}, nodeName(run, client[operation])), html('dd', {}, ...cells)];
     });
     this.element.replaceChildren(...(lines.length > 0 ? [html('section', {}, html('h3', {}, T.cluster.requests.title), html('dl', {}, ...lines))] : []));
