@@ -26,6 +26,11 @@ export function addFault(text, at, key, value) {
   return `${text.trimEnd()}\n\n[[fault]]\n${'at'.padEnd(key.length)} = ${timeText(at)}\n${key} = ${value}\n`;
 }
 
+/** Appends settings that replace those of the file. @param {string} text @param {string} comment @param {string[]} lines As TOML. */
+export function addChange(text, comment, lines) {
+  return `${text.trimEnd()}\n\n# ${comment}\n[[change]]\n${lines.join('\n')}\n`;
+}
+
 /**
  * Lets a fault end at a time. Returns `null` if no table is this fault alone: it repeats, waits for a moment, or is random.
  * @param {string} text @param {{from: number, text: string}} fault As the trace tells it. @param {number} at

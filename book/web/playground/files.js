@@ -1,17 +1,26 @@
 // Files that are dropped or chosen: a scenario is opened, a history is judged, and others are imported. None leaves the browser.
 import { button, html } from '../shell/explorer.js';
+import { t } from '../shell/language.js';
+import { site } from '../simulator/client.js';
+import { writeLink } from './link.js';
 import { showDialog } from './notices.js';
 import { WORDS } from './strings.js';
 
-/** @import { Playground } from './app.js' */
+/**
+ * @import { Imported } from '../simulator/types.js'
+ * @typedef {Pick<import('./app.js').Playground, 'simulator' | 'notices' | 'attempt'> & { open: (text: string) => Promise<void> }} Page
+ */
 
 const MOST_BYTES = 64 * 1024 * 1024;
 
-/** Takes files from now on. Returns the button that chooses some. @param {Playground} app */
-export function acceptFiles(app) {
+/**
+ * Takes files from now on. Returns the button that chooses some.
+ * @param {Page} app @param {(imported: Imported) => void} [onImport] Called when the page has opened an import.
+ */
+export function acceptFiles(app, onImport = (imported) => offerRanking(app, imported)) {
   const take = (/** @type {FileList | null | undefined} */ files) => {
     const list = [...(files ?? [])];
-    if (list.length > 0) app.attempt(() => open(app, list));
+    if (list.length > 0) app.attempt(() => open(app, list, onImport));
   };
   const input = html('input', { type: 'file', multiple: '', hidden: '' });
   input.addEventListener('change', () => {
@@ -34,8 +43,15 @@ export function acceptFiles(app) {
   return button(WORDS.files.open, { class: 'button quiet', title: WORDS.files.openLong }, () => input.click());
 }
 
-/** @param {Playground} app @param {File[]} chosen */
-async function open(app, chosen) {
+/** One run says little about an architecture, so this leads to the page that tries all its failures. @param {Page} app @param {Imported} imported */
+function offerRanking(app, { text, services, notes, guesses }) {
+  const rank = async () => location.assign(`architecture.html#${await writeLink({ text, version: (await site()).version, digest: '', at: 0 })}`);
+  const news = [WORDS.files.imported(services, guesses.length), ...notes.slice(0, 2)].join(' ');
+  if (app.notices.element.hidden) app.notices.show('good', news, [t`Find its weakest points`, () => rank().catch(() => app.notices.show('wrong', WORDS.share.large))]);
+}
+
+/** @param {Page} app @param {File[]} chosen @param {(imported: Imported) => void} onImport */
+async function open(app, chosen, onImport) {
   const { simulator, notices } = app;
   const words = WORDS.files;
   if (chosen.reduce((sum, { size }) => sum + size, 0) > MOST_BYTES) throw new Error(words.large(chosen.map(({ name }) => name).join(', ')));
@@ -43,9 +59,9 @@ async function open(app, chosen) {
   const files = await Promise.all(chosen.map(async (file) => ({ name: file.name, text: await file.text().catch(() => Promise.reject(new Error(words.unreadable(file.name)))) })));
   const kinds = await Promise.all(files.map((file) => (file.name.endsWith('.toml') ? 'scenario' : simulator.recognise(file))));
   if (kinds.every((kind) => kind === 'import')) {
-    const { text, services, notes, guesses } = await simulator.import(files);
-    await app.open(text);
-    if (notices.element.hidden) notices.show('good', [words.imported(services, guesses.length), ...notes.slice(0, 2)].join(' '));
+    const imported = await simulator.import(files);
+    await app.open(imported.text);
+    onImport(imported);
   } else if (files.length > 1) {
     throw new Error(words.oneOnly);
   } else if (kinds[0] === 'scenario') {
@@ -55,7 +71,7 @@ async function open(app, chosen) {
   }
 }
 
-/** If a history fits several models, the reader chooses one. @param {Playground} app @param {import('../simulator/types.js').TextFile} file @param {string} [model] */
+/** If a history fits several models, the reader chooses one. @param {Page} app @param {import('../simulator/types.js').TextFile} file @param {string} [model] */
 async function judge(app, file, model) {
   try {
     showHistory(file.name, await app.simulator.judge(file, { model }));

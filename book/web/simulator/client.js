@@ -119,7 +119,7 @@ export class Simulator {
   /**
    * The ranking of single failures, as `faultlab impact --json` prints it.
    * @param {Source} source @param {Options<StepProgress> & { lasts?: string, cures?: number }} [options]
-   * @returns {Promise<{ summary: Record<string, unknown> }>}
+   * @returns {Promise<import('./types.js').Ranked>}
    */
   impact(source, { lasts, cures, ...options } = {}) {
     return this.#ask(patternOf(source), { do: 'impact', source, for: lasts, cures }, options);
@@ -128,7 +128,7 @@ export class Simulator {
   /**
    * The highest rate that meets the objective, as `faultlab capacity --json` prints it.
    * @param {Source} source @param {Options<StepProgress> & { vary?: string, seeds?: number }} [options]
-   * @returns {Promise<{ summary: Record<string, unknown> }>}
+   * @returns {Promise<{ summary: import('./types.js').Capacity }>}
    */
   capacity(source, { vary, seeds, ...options } = {}) {
     return this.#ask(patternOf(source), { do: 'capacity', source, vary, seeds }, options);

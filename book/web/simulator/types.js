@@ -26,6 +26,23 @@
  * @typedef {{ text: string, services: number, notes: string[], guesses: string[] }} Imported
  * @typedef {{ summary: { verdict: string, headline: string, model: string, operations: number }, text: string, page: string | null }} Judged
  *
+ * @typedef {{ lost: number, share_ppm: number, share_of_all_ppm: number, parts: { name: string, queue: boolean, share_ppm: number }[],
+ *   recovers: boolean | null, recovery_ns: number | null, guessed: string[] }} Loss
+ *   `recovers` is null if the run reached its limit of events.
+ * @typedef {{ target: string, kind: 'instance' | 'service' | 'zone' | 'machine' | 'load', instances: number | null, assumed: string | null }} Target
+ * @typedef {Target & { fault: string, result: Loss }} Measured
+ * @typedef {{ cure: string, helps: boolean, changes: string[], manifests: string[], caveat: string | null, result: Loss,
+ *   remains: { fault: string, result: Loss } | null, harm: { target: string, fault: string, before: Loss, result: Loss } | null }} Tried
+ * @typedef {Target & { worst: string, faults: Record<string, Loss>, cures: Tried[] }} Row
+ * @typedef {{ fault_ns: number, late_after_ns: number, slow: number, resolution_ppm: number, objective_missed: string | null,
+ *   single_points_of_failure: string[], rows: Row[], events: Row[], notes: string[] }} Ranking
+ * @typedef {{ summary: Ranking, scenarios: { rows: string[], events: string[] } }} Ranked
+ *   The scenario of a row has a variant for each fault, such as `crash`, and for each cure that helps: `crash, with another instance`.
+ * @typedef {{ result: 'limit' | 'always' | 'never' | 'unknown', holds: 'below' | 'above' | null, limit_text: string | null, interval: number[] | null,
+ *   seeds: { limit: number | null }[], cut_short_at: number | null, refused: { value: number, reason: string } | null, saturates?: string | null,
+ *   relief?: { at: number, changes: string[] } | null, warnings?: string[], overload?: number }} Limit
+ * @typedef {{ without_faults: Limit, with_faults: Limit | null, recovery: Limit | null, notes: string[] }} Capacity
+ *
  * @typedef {import('../../generator/challenges.js').Challenge} Challenge
  * @typedef {{ situation: string, name: string, about: string, wanted: string, actual?: string, met?: boolean }} Goal
  * @typedef {{ start: string, settings: { key: string, about: string }[], goals: Goal[], budget: string | null }} Brief
@@ -34,7 +51,7 @@
  *
  * @typedef {{ seed: number, class: string, done: number, failed: number }} SweepProgress
  * @typedef {{ pass: string, runs: number, accepted: number, faults: number }} ShrinkProgress
- * @typedef {{ done: number, planned: number | null }} StepProgress
+ * @typedef {{ done: number, planned: number | null, failure?: Measured }} StepProgress
  */
 
 /**

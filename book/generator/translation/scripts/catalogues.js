@@ -8,6 +8,7 @@ import { hasWords, literal, normalised } from '../message.js';
 import { sliderLabels, stillLabels } from './figures.js';
 import { PARTS, textsOfScripts } from './interface.js';
 import { comments, labTexts } from './lab.js';
+import { stringsIn } from './rust.js';
 import { budgetUnits, challenges, claims, claimsIn, descriptions, narrations, pictureLabels, titles, violations } from './simulator.js';
 
 /**
@@ -59,6 +60,16 @@ function ofPatterns(patterns) {
   ]);
 }
 
+/** The names of the cures that `impact` tries, and its notes and caveats. @returns {Section[]} */
+function ofImpact() {
+  const [cures, notes] = ['cures', 'notes'].map((name) => stringsIn([`crates/ops/src/impact/${name}.rs`]));
+  const names = cures.filter(({ text }) => /^(?:an?|another|more|pools|time to) [a-z ,]+$/.test(text));
+  // Most notes get their value by `replace`, and not by `format!`.
+  const sentences = [...cures, ...notes].filter(({ text }) => /^[A-Z].*\.$/.test(text)).map(({ text }) => ({ text: text.replace('{}', '{0}') }));
+  const file = 'simulator/impact';
+  return [{ texts: names, file, context: 'script' }, { texts: longestFirst(sentences), file, context: 'narration', topic: 'narration of impact' }];
+}
+
 /** @param {{ url: string, html: string }[]} pages @returns {[string, Section[]][]} */
 function ofLessons(pages) {
   const texts = labTexts();
@@ -92,6 +103,7 @@ export function catalogues(pages) {
   return new Map([
     ['explorer', [part('explorer'), forms('faults'), forms('services')]],
     ['playground', [part('playground'), forms('grades')]],
+    ['architecture', [part('architecture'), ...ofImpact()]],
     ['figures', [part('figures'), forms('faults')]],
     ['lesson', [part('lesson'), forms('grades')]],
     ['page', [part('page')]],
@@ -106,6 +118,7 @@ export function catalogues(pages) {
 /** The catalogues that a page needs before its scripts run. Scripts load the others. @param {{ url: string, html: string }} page */
 export function cataloguesOf(page) {
   if (['index.html', 'playground.html', 'story.html'].includes(page.url)) return ['explorer', 'playground'];
+  if (page.url === 'architecture.html') return ['explorer', 'playground', 'architecture'];
   if (page.url === 'explorer.html') return ['explorer'];
   if (page.url === 'toc.html') return [];
   const isLesson = page.url.startsWith('lessons/');

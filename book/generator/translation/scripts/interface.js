@@ -12,6 +12,7 @@ const EXPLORER = 'crates/render/src/explorer/page';
 export const PARTS = {
   explorer: [EXPLORER],
   playground: ['book/web/playground', 'book/web/landing', 'book/web/story.js', 'book/web/story', 'book/web/simulator'],
+  architecture: ['book/web/architecture'],
   figures: ['book/web/figures', 'book/web/story', 'book/generator/draw', 'book/web/simulator'],
   lesson: ['book/web/lesson.js', 'book/web/lesson', 'book/web/simulator'],
   page: ['book/theme'],

@@ -1,0 +1,248 @@
+// The page of an architecture: its edits of a text against the TOML parser, and its numbers in a real browser against the command's.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { deflateSync } from 'node:zlib';
+import { chromium } from 'playwright-core';
+import { parse } from 'smol-toml';
+import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
+import { serve } from '../generator/server.js';
+import { addService, connect, deletePart, disconnect, put, rename } from '../web/architecture/edits.js';
+import { System } from '../web/architecture/system.js';
+
+/** Draws from a seed, with the generator of Park and Miller. */
+function dice(seed) {
+  let state = seed * 7919;
+  const below = (count) => (state = (state * 48271) % 2147483647) % count;
+  return { below, pick: (list) => list[below(list.length)] };
+}
+
+/** A scenario in one of TOML's many spellings, with comments, changes, and settings that no form knows. */
+function scenario({ below, pick }) {
+  let comments = 0;
+  const note = () => (below(3) === 0 ? ` # note ${comments++}: "a", [b] = {` : '');
+  const names = ['a', 'b.v1', 'constructor', 'd-1'];
+  const key = (name) => (name.includes('.') || below(4) === 0 ? `"${name}"` : name);
+  const callees = names.map((_, position) => names.slice(position + 1).filter(() => below(2)));
+  const call = (to) => pick([`"${to}"`, `'${to}'`, `{ to = "${to}", hedge = "5ms" }`, `["${to}"]`, `{to="${to}",retries=1}`]);
+  const list = (items) => (below(2) ? `[${items.join(', ')}]` : `[${note()}\n${items.map((item) => `  ${item},${note()}\n`).join('')}]`);
+  const settings = (position) => [
+    'origin = "x # not a comment, ]"', 'instances = 2', pick(['time = "5ms"', 'time = { median = "1ms", p99 = "9ms" }', 'time.mean = "2ms"']), 'cores = 0.5',
+  ].filter(() => below(2)).concat(callees[position].length > 0 ? `calls = ${list(callees[position].map(call))}` : []);
+  const lines = (own, prefix = '') => own.map((line) => `${prefix}${line}${note()}\n`).join('');
+  const inline = (prefix) => (name, own) => `${prefix}${key(name)} = { ${own.join(', ')} }${note()}\n`;
+  const dotted = (prefix) => (name, own) => lines(own.length > 0 ? own : ['queue = 5'], `${prefix}${key(name)}.`);
+  const section = (name, own) => `\n${note()}\n[config.services.${key(name)}]${note()}\n${lines(own)}`;
+  const change = (name, own) => `\n[[change]]${note()}\n${pick([inline('config.services.'), dotted('config.services.'), (...given) => section(...given).replace('[config', '[change.config')])(name, own)}`;
+  const [head, first] = pick([['[config.services]\n', inline('')], ['[config.services]\n', dotted('')], ['[config]\n', inline('services.')], ['', dotted('config.services.')], ['', section]]);
+  const [split, rest] = [1 + below(4), pick([section, change])];
+  const services = names.map((name, position) => (position < split ? first : rest)(name, settings(position)));
+  const changes = names.flatMap((name, position) => [
+    'workers = 3', 'instances = 4', 'instances = ""', ...callees[position].map((to) => `calls.${key(to)} = { timeout = "200ms", retries = 2 }`),
+  ].filter(() => below(4) === 0).map((line) => change(name, [line])));
+  const others = ['[workload]\npace = { rate = "5/s" }\n', '[[fault]]\nat = "1s"\nslow = { who = "b.v1-2", work = 3 }\n'].filter(() => below(2));
+  return `title = """A [title]\n# with a line""" # first\n${head}${services.join('')}${others.join('')}${changes.join('')}${pick(['', '# last'])}`;
+}
+
+/** What a text means, by the parser alone. Calls become a table by their target. */
+function meaning(text) {
+  const isTable = (value) => typeof value === 'object' && !Array.isArray(value);
+  const layOver = (table, changes) => {
+    for (const [key, value] of Object.entries(changes)) {
+      if (key === 'calls' && Array.isArray(value)) table.calls = Object.fromEntries(value.flat().map((call) => (call.to ? call : { to: call })).map(({ to, ...own }) => [to, own]));
+      else if (isTable(value)) table[key] = layOver(Object.hasOwn(table, key) && isTable(table[key]) ? table[key] : {}, value);
+      else if (value === '') delete table[key];
+      else table[key] = value;
+    }
+    return table;
+  };
+  const { change = [], ...file } = parse(text);
+  return [file, ...change].reduce(layOver, {});
+}
+
+/** The same without the differences that mean nothing. */
+const plain = (file) => JSON.parse(JSON.stringify(file, (key, value) => (['calls', 'fault'].includes(key) && Object.keys(value ?? {}).length === 0 ? undefined : value)));
+
+/** Makes a random edit to a text and to its meaning. Returns the new text. */
+function randomEdit({ below, pick }, system, file, fresh) {
+  const { services } = file.config;
+  const [name, other] = [pick(Object.keys(services)), pick(Object.keys(services))];
+  const service = services[name];
+  const call = pick(system.calls.filter(({ from }) => from === name));
+  const isFaulty = file.fault?.[0]?.slow.who === `${name}-2`;
+  const moveKeys = (to) => [services, ...Object.values(services).map(({ calls }) => calls ?? {})].filter((table) => Object.hasOwn(table, name)).forEach((table) => {
+    if (to) table[to] = table[name];
+    delete table[name];
+  });
+  const setting = (table, path, [key, value]) => put(system, [...path, key], (table[key] = below(4) === 0 ? undefined : value));
+  return pick([
+    () => setting(service, ['config', 'services', name], pick([['instances', 7], ['workers', 8], ['queue', 0], ['time', '"3ms" \\']])),
+    () => call && setting(services[name].calls[call.to], call.path, pick([['timeout', '1s'], ['retries', 3], ['optional', true], ['breaker', 5]])),
+    () => put(system, ['workload', 'pace', 'rate'], (((file.workload ??= {}).pace ??= {}).rate = '9/s')),
+    () => put(system, ['config', 'calls', 'retries'], ((file.config.calls ??= {}).retries = 4)),
+    () => {
+      services[fresh] = { time: '5ms' };
+      return addService(system, fresh);
+    },
+    () => {
+      if (!Object.hasOwn(service.calls ??= {}, other)) service.calls[other] = {};
+      return connect(system, name, other);
+    },
+    () => call && delete service.calls[call.to] && disconnect(system, name, call.to),
+    () => {
+      moveKeys(fresh);
+      if (isFaulty) file.fault[0].slow.who = `${fresh}-2`;
+      return rename(system, name, fresh);
+    },
+    () => {
+      if (Object.keys(services).length < 3) return undefined;
+      moveKeys(undefined);
+      if (isFaulty) delete file.fault;
+      return deletePart(system, name);
+    },
+  ])() ?? system.text;
+}
+
+test('an edit changes what it should, and keeps every other setting and every comment', () => {
+  const comments = (text) => text.match(/# (?:note \d+|first|last).*/g).sort();
+  for (let seed = 1; seed <= Number(process.env.SEEDS ?? 200); seed++) {
+    const random = dice(seed);
+    let text = scenario(random);
+    for (let step = 0; step < 8; step++) {
+      const expected = meaning(text);
+      const about = `seed ${seed}, step ${step}:\n${text}`;
+      let edited;
+      assert.doesNotThrow(() => meaning(edited = randomEdit(random, new System(text), expected, `new.${step}`)), about);
+      assert.deepEqual(plain(meaning(edited)), plain(expected), `${about}\nbecame\n${edited}`);
+      assert.deepEqual(comments(edited), comments(text), about);
+      text = edited;
+    }
+  }
+});
+
+const command = (name, text, ...options) => inScratchFolder((folder) => {
+  fs.writeFileSync(join(folder, 'scenario.toml'), text);
+  return faultlab([name, join(folder, 'scenario.toml'), '--no-files', ...options]);
+});
+
+test('renaming and deleting leave faults and variants that the simulator accepts', () => {
+  const renamed = rename(new System(read('book/shop.toml')), 'inventory', 'stock');
+  assert.doesNotMatch(renamed.replace(/^title.*|^"a second inventory"/gm, ''), /inventory/);
+  const deleted = deletePart(new System(renamed), 'stock');
+  assert.deepEqual(Object.keys(parse(deleted).variants), ['no retries', 'optional', 'optional, and no waiting']);
+  assert.doesNotMatch(deleted, /stock|fault/);
+  command('run', deleted, '--set', 'duration=1s');
+});
+
+let browser;
+let server;
+after(async () => {
+  await browser?.close();
+  server?.close();
+});
+
+async function open(t, address, options = {}) {
+  server ??= await serve();
+  browser ??= await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  const context = await browser.newContext({ viewport: { width: 1360, height: 820 }, reducedMotion: 'reduce', ...options });
+  const page = await context.newPage();
+  const errors = [];
+  page.setDefaultTimeout(90_000);
+  page.on('pageerror', (error) => errors.push(error));
+  t.after(() => context.close().then(() => assert.deepEqual(errors, [])));
+  await page.goto(server.url + address);
+  return page;
+}
+
+const HEAD = 'title = "Small"\npattern = "services"\nduration = "3s"\n';
+const linkTo = (text) => `architecture.html#toml=${deflateSync(text).toString('base64url')}`;
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const box = (page, name) => page.locator(`.box[name="${name}"]`);
+const verdict = (page, text) => page.locator('#verdict', { hasText: text }).waitFor();
+const textOf = (page) => page.evaluate(() => window.architecture.editor.text);
+
+/** Compares the page's table and its single points of failure with what the command prints for the same text. */
+async function assertRankedAsByCommand(page) {
+  await page.waitForFunction(() => window.architecture.analysis.ranked);
+  const printed = command('impact', await textOf(page), '--cures', '0', '--verbose');
+  const expected = Array.from(printed.matchAll(/^(\S+ \(.*?\))((?: +~?[\d.]+%?){4})/gm), ([, label, cells]) => [label, ...cells.trim().split(/ +/)]);
+  const shown = await page.locator('.rows summary.cells').evaluateAll((rows) => rows.map((row) => [
+    `${row.querySelector('b').textContent} (${row.querySelector('small').textContent})`, ...[...row.querySelectorAll('[data-level]')].map((cell) => cell.lastChild.textContent),
+  ]));
+  assert.ok(expected.length > 0);
+  assert.deepEqual(shown, expected);
+  const points = /Single points of failure: (.*)/.exec(printed)[1].replace(/ \(.*?\)/g, '').split(', ').filter((name) => name !== 'none');
+  assert.deepEqual((await page.locator('#verdict button').allTextContents()).map((text) => text.replace(/^if (\S+).*/, '$1')), points);
+}
+
+test('the page ranks as the command does, plays a row, applies a cure, and finds the capacity', async (t) => {
+  const text = `${HEAD}[config.services]\nweb = { instances = 2, calls = ["mail"] }\nmail = { time = "20ms", workers = 1 }\n[workload]\npace = { rate = "20/s" }\n[expect]\nlatency_p99 = "<= 300ms"\n`;
+  const page = await open(t, linkTo(text));
+  await page.locator('.rows details').first().waitFor();
+  await assertRankedAsByCommand(page);
+  assert.equal(await box(page, 'mail').getAttribute('data-level'), 'high');
+
+  await page.locator('#verdict').getByRole('button', { name: 'mail' }).click();
+  await page.locator('[open] .play[name="crash"]').click();
+  await page.locator('dialog .cv').waitFor();
+  await page.keyboard.press('Escape');
+
+  await press(page, 'Find the capacity');
+  await page.locator('dialog', { hasText: '3 seeds' }).waitFor();
+  const found = JSON.parse(command('capacity', text, '--json'));
+  assert.equal(await page.locator('dialog strong').first().textContent(), `up to ${found.without_faults.limit_text}`);
+  await page.keyboard.press('Escape');
+
+  // The old numbers are gone in the same task that changes the text.
+  const left = await page.getByRole('button', { name: 'Apply: an optional call' }).evaluate((apply) => {
+    apply.click();
+    return document.querySelectorAll('#work :is(.rows, .box) [data-level]').length;
+  });
+  assert.equal(left, 0);
+  await assertRankedAsByCommand(page);
+  await page.locator('.notice').getByRole('button', { name: 'Undo' }).click();
+  assert.equal(await textOf(page), text);
+});
+
+test('a system is drawn by drag and by form, follows its text, and is kept', async (t) => {
+  const page = await open(t, 'architecture.html');
+  await page.locator('#blank').click();
+  await press(page, 'Add a service');
+  await page.locator('[name="name"][value="service2"]:focus').waitFor();
+  for (const key of ['d', 'b', 'Tab']) await page.keyboard.press(key);
+  await page.locator('#form h2:text-is("db")').waitFor();
+  for (const key of ['3', 'Tab']) await page.keyboard.press(key);
+  await box(page, 'app').locator('.port').dragTo(box(page, 'db'));
+  await page.getByLabel('Circuit breaker').check();
+  assert.deepEqual(meaning(await textOf(page)).config.services, { app: { time: '5ms', calls: { db: { breaker: 5 } } }, db: { time: '5ms', instances: 3 } });
+
+  await box(page, 'db').press('Enter');
+  await page.getByLabel('Service to call').selectOption('app');
+  await press(page, 'Add call');
+  await verdict(page, 'would never end: app calls db calls app');
+  await press(page, 'Remove this call');
+  await page.locator('.cm-content').press('Control+End');
+  await page.keyboard.insertText('[config.services.typed]\nload = { rate = "1/s" }\n');
+  await page.reload();
+  await box(page, 'typed').waitFor();
+});
+
+test('an import in the playground leads here, with its guesses', async (t) => {
+  const page = await open(t, 'playground.html');
+  await page.locator('input[type="file"]').setInputFiles({ name: 'compose.yml', mimeType: 'text/yaml', buffer: Buffer.from('services:\n  web:\n    image: nginx\n') });
+  await press(page, 'Find its weakest points');
+  await page.locator('.guesses', { hasText: 'the rate of requests' }).waitFor();
+  await assertRankedAsByCommand(page);
+});
+
+test('a system without an entry gets a message, and one of 200 services a layout that fits a phone', async (t) => {
+  const page = await open(t, linkTo(`${HEAD}[config.services]\njob = { load = { rate = "1/s" } }`), { viewport: { width: 390, height: 844 } });
+  await verdict(page, 'clients have nothing to ask');
+  const services = Array.from({ length: 200 }, (_, number) => `s${number} = { calls = ${JSON.stringify([1, 2].map((child) => 2 * number + child).filter((child) => child < 200).map((child) => `s${child}`))} }`);
+  await page.evaluate((text) => window.architecture.open(text), `${HEAD}[config.services]\n${services.join('\n')}`);
+  await verdict(page, '200 services, not ranked yet');
+  await box(page, 's199').click();
+  await page.getByRole('button', { name: 'Delete s199' }).waitFor();
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+});

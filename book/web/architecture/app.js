@@ -1,0 +1,270 @@
+// The page of an architecture. The text in the editor is the only state: the drawing, the forms and the cures change it, and all else follows it.
+import { Editor } from '../playground/editor.js';
+import { acceptFiles } from '../playground/files.js';
+import { BadLink, readLink } from '../playground/link.js';
+import { Notices } from '../playground/notices.js';
+import { WORDS } from '../playground/strings.js';
+import { html, set } from '../shell/explorer.js';
+import { t } from '../shell/language.js';
+import { recall, remember } from '../shell/storage.js';
+import { followTheme } from '../shell/theme.js';
+import { Simulator, scenarioText } from '../simulator/client.js';
+import { Analysis } from './analysis.js';
+import { capacity, replay, share } from './dialogs.js';
+import { refill, showOnce } from './dom.js';
+import { Drawing } from './drawing.js';
+import { addService, connect, freeName } from './edits.js';
+import { BLANK, EXAMPLE } from './examples.js';
+import { Form } from './forms.js';
+import { RankingView } from './ranking.js';
+import { System } from './system.js';
+import { verdictOf } from './verdict.js';
+
+/** @import { Selection } from './drawing.js' */
+
+const SAVED = 'faultlab-architecture';
+/** Milliseconds from the last key, and from any other change, to the next ranking. */
+const DELAY = { typing: 600, edit: 150 };
+/** With more services, the reader starts the ranking. */
+const MOST_UNASKED = 40;
+const ZOOM = 1.25;
+
+const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+export class Architecture {
+  /** It ranks and imports. */
+  simulator = new Simulator();
+  /** It does what must not wait for a ranking. */
+  #second = new Simulator();
+  notices = new Notices();
+  /** Missing while the text is no TOML. @type {System | undefined} */
+  system;
+  /** @type {Selection | undefined} */
+  selection;
+  analysis = this.#analysisOf('');
+  #lasts = /** @type {HTMLSelectElement} */ (part('lasts'));
+  #timer = 0;
+  #dark = false;
+  /** Whether the form already shows the change that is being made. */
+  #isByField = false;
+  #isStarting = false;
+
+  constructor() {
+    /** @type {Promise<import('../playground/completion.js').Schema | null> | undefined} */
+    let schema;
+    /** @type {Editor} */
+    this.editor = new Editor(part('editor'), '', { onChange: (typed) => this.#changed(typed), schema: () => (schema ??= this.#second.schema('services').catch(() => null)) });
+    /** @type {Drawing} */
+    this.drawing = new Drawing(part('drawing'), { onSelect: (selection) => this.select(selection), onConnect: (from, to) => this.connect(from, to) });
+    /** @type {RankingView} */
+    this.ranking = new RankingView(this, part('ranking'));
+    part('notices').append(this.notices.element);
+    const opener = acceptFiles(this, (imported) => this.#imported(imported));
+    const actions = {
+      theme: followTheme((dark) => { this.#dark = dark; }),
+      choose: () => opener.click(),
+      example: () => this.open(EXAMPLE),
+      blank: () => this.open(BLANK).then(() => this.select({ from: 'app' })),
+      new: () => this.#showStart(true),
+      resume: () => this.#showStart(false),
+      undo: () => this.editor.undo(),
+      redo: () => this.editor.redo(),
+      share: () => this.attempt(() => share(this.editor.text)),
+      capacity: () => this.system && capacity(this.#second, this.system),
+      add: () => this.#add(),
+      smaller: () => this.drawing.zoom(1 / ZOOM),
+      larger: () => this.drawing.zoom(ZOOM),
+      stop: () => this.analysis.stop(),
+    };
+    for (const [id, act] of Object.entries(actions)) part(id).addEventListener('click', act);
+    this.#lasts.addEventListener('change', () => this.#follow(0));
+    document.addEventListener('keydown', (event) => this.#press(event));
+    window.addEventListener('hashchange', () => location.reload());
+  }
+
+  /** Opens the link, or else the reader's last text. A link that is only looked at does not replace that. */
+  async start() {
+    // If the module cannot be loaded, the ranking says so.
+    this.simulator.prepare('services').catch(() => {});
+    const linked = await this.#linkedText().catch((error) => (error instanceof BadLink ? this.notices.show('wrong', WORDS.link[error.reason]) : this.notices.refuse(error)));
+    const text = linked ?? recall(SAVED) ?? '';
+    this.#isStarting = true;
+    this.editor.begin(text);
+    this.#isStarting = false;
+    this.#follow(0);
+  }
+
+  async #linkedText() {
+    const link = await readLink(location.hash.slice(1));
+    if (!link) return undefined;
+    const { variant, set: changes, seed } = link;
+    const text = link.text ?? await scenarioText(link.scenario ?? '');
+    return variant || changes.length > 0 || seed !== undefined ? (await this.simulator.load({ text, variant, set: changes, seed })).text : text;
+  }
+
+  /** Does work, and shows why if it fails. @param {() => Promise<unknown>} work */
+  async attempt(work) {
+    await work().catch((error) => this.notices.refuse(error));
+  }
+
+  /** Shows another system. Undo brings the last one back. @param {string} text */
+  async open(text) {
+    this.notices.clear();
+    this.select(undefined);
+    this.editor.replace(text, false);
+    this.#showStart(this.editor.text.trim() === '');
+  }
+
+  /** @param {import('../simulator/types.js').Imported} imported */
+  #imported({ services, notes, guesses }) {
+    const guessed = guesses.length > 0 ? [t`Guessed: ${guesses.join('; ')}.`] : [];
+    this.notices.show(guesses.length > 0 ? 'doubt' : 'plain', [WORDS.files.imported(services, 0), ...guessed, ...notes].join(' '));
+  }
+
+  /** Returns whether it could. @param {(system: System) => string} change @param {Selection} [selection] What is selected afterwards. */
+  edit(change, selection = this.selection) {
+    if (!this.system) return false;
+    try {
+      const { text } = new System(change(this.system));
+      this.selection = selection;
+      if (text === this.editor.text) this.select(selection);
+      else this.editor.replace(text, true);
+      return true;
+    } catch {
+      this.notices.show('wrong', t`This cannot be changed from here, because of how the text is written. Change the text itself.`);
+      return false;
+    }
+  }
+
+  /** @param {(system: System) => string} change */
+  editByField(change) {
+    this.#isByField = true;
+    this.edit(change);
+    this.#isByField = false;
+  }
+
+  /** @param {string} from @param {string} [to] Without it, a new service is called. */
+  connect(from, to) {
+    if (to) this.edit((system) => connect(system, from, to), { from, to });
+    else this.#add(from);
+  }
+
+  /** @param {string} [caller] */
+  #add(caller) {
+    if (!this.system) return;
+    const name = freeName(this.system);
+    this.edit((system) => (caller ? connect(new System(addService(system, name)), caller, name) : addService(system, name)), { from: name });
+    setTimeout(() => {
+      this.drawing.reveal(name);
+      part('form').querySelector('input')?.select();
+    });
+  }
+
+  /** @param {Selection | undefined} selection */
+  select(selection) {
+    this.selection = selection;
+    this.#show();
+    if (this.#isByField) return;
+    this.#showForm();
+    part('form').querySelector('h2')?.focus({ preventScroll: true });
+    if (selection) this.drawing.reveal(selection.from);
+  }
+
+  /** Closes the form, and gives the focus back to the drawing. */
+  deselect() {
+    this.drawing.focus(this.selection?.from ?? '');
+    this.select(undefined);
+  }
+
+  /** @param {import('../simulator/types.js').Source} source @param {string} title */
+  play(source, title) {
+    return replay(this.#second, source, title, this.#dark);
+  }
+
+  /** @param {boolean} typed */
+  #changed(typed) {
+    if (this.#isStarting) return;
+    // A reload must show the edits, and not the link again.
+    if (location.hash) history.replaceState(null, '', location.pathname + location.search);
+    this.notices.clear();
+    if (!remember(SAVED, this.editor.text)) this.notices.show('doubt', WORDS.notSaved);
+    this.#follow(typed ? DELAY.typing : DELAY.edit);
+  }
+
+  get isLarge() {
+    return (this.system?.parts.size ?? 0) - 1 > MOST_UNASKED;
+  }
+
+  /** Drops all results at once, draws the text, and ranks it after a delay. @param {number} delay */
+  #follow(delay) {
+    const { text } = this.editor;
+    this.analysis.stop();
+    this.analysis = this.#analysisOf(text, this.#lasts.value || undefined);
+    try {
+      this.system = new System(text);
+    } catch {
+      // The simulator names the mistake.
+      this.system = undefined;
+    }
+    // Not while the editor is updating, and only after Tab has moved the focus.
+    if (!this.#isByField) setTimeout(() => this.#showForm());
+    clearTimeout(this.#timer);
+    if (text.trim() !== '') this.#timer = window.setTimeout(() => (this.isLarge ? this.analysis.check() : this.analysis.run()), delay);
+    if (text.trim() !== '' || !this.editor.view.hasFocus) this.#showStart(text.trim() === '');
+    this.#show();
+  }
+
+  /** @param {string} text @param {string} [lasts] @returns {Analysis} */
+  #analysisOf(text, lasts) {
+    const analysis = new Analysis(this.simulator, text, lasts, () => {
+      if (analysis !== this.analysis) return;
+      if (analysis.phase !== 'ranking' || analysis.progress === 0) this.editor.mark(analysis.refusal?.mistakes ?? []);
+      this.#show();
+    });
+    return analysis;
+  }
+
+  /** @param {boolean} isShown */
+  #showStart(isShown) {
+    const hadFocus = part(isShown ? 'tools' : 'start').contains(document.activeElement);
+    part('start').hidden = !isShown;
+    part('resume').hidden = this.editor.text.trim() === '';
+    for (const id of ['work', 'tools']) part(id).hidden = isShown;
+    if (hadFocus) part(isShown ? 'choose' : 'add').focus({ preventScroll: true });
+  }
+
+  #showForm() {
+    const { system, selection } = this;
+    const exists = selection?.to ? system?.calls.some(({ from, to }) => from === selection.from && to === selection.to) : system?.parts.has(selection?.from ?? '');
+    part('form').hidden = !exists;
+    refill(part('form'), system && selection && exists ? new Form(this, system).contents(selection) : []);
+  }
+
+  #show() {
+    const { system, analysis } = this;
+    const { phase, refusal, ranked, isRunning } = analysis;
+    part('drawing').inert = !system;
+    if (system) this.drawing.show(system, this.selection, analysis);
+    this.ranking.show(analysis);
+    const { tone, title, content } = verdictOf(this);
+    showOnce(set(part('verdict'), { 'data-verdict': tone }), [title, ranked || refusal || this.isLarge ? analysis.text : '', analysis.lasts], () => [html('h1', {}, title), ...content]);
+    part('verdict').style.setProperty('--done', `${phase === 'ranking' ? analysis.progress * 100 : 0}%`);
+    part('busy').style.visibility = isRunning || (ranked && refusal) ? '' : 'hidden';
+    part('stop').hidden = !isRunning;
+    part('progress').hidden = !isRunning;
+    if (phase === 'ranking') set(part('progress'), { value: analysis.progress });
+    else part('progress').removeAttribute('value');
+    part('doing').textContent = { waiting: '', ranking: t`Ranking…`, curing: t`Trying cures…`, done: t`Cures were not tried to the end: ${refusal?.message}` }[phase];
+  }
+
+  /** @param {KeyboardEvent} event */
+  #press(event) {
+    const { key, target, ctrlKey, metaKey, shiftKey } = event;
+    if (!(target instanceof Element) || target.closest('.cm-editor, dialog')) return;
+    if (key === 'Escape' && this.selection) this.deselect();
+    if (!(ctrlKey || metaKey) || key.toLowerCase() !== 'z' || target.matches('input:not([type="checkbox"])')) return;
+    event.preventDefault();
+    if (shiftKey) this.editor.redo();
+    else this.editor.undo();
+  }
+}

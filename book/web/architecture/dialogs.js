@@ -1,0 +1,113 @@
+// What opens in front of the page: a failure that plays, the capacity, and a link to share.
+import { writeLink } from '../playground/link.js';
+import { showDialog } from '../playground/notices.js';
+import { WORDS } from '../playground/strings.js';
+import { ClusterView, button, html, modelOf, prefersStill } from '../shell/explorer.js';
+import { t } from '../shell/language.js';
+import { Refusal, site } from '../simulator/client.js';
+import { PATIENCE } from './analysis.js';
+import { reasons, withCode } from './dom.js';
+import { keysOf } from './system.js';
+
+/** @import { Simulator } from '../simulator/client.js' */
+/** @import { Capacity, Limit, Source } from '../simulator/types.js' */
+
+/** A run begins to play so long before its fault, in nanoseconds. */
+const LEAD = 1e9;
+const USUAL_OBJECTIVE = ['expect.success_rate=>= 99.9%', 'expect.latency_p99=<= 300ms'];
+
+/** A dialog whose work ends when it is closed. @param {string} name @param {string} title @param {(body: HTMLElement, signal: AbortSignal) => Promise<void>} work */
+async function workInDialog(name, title, work) {
+  const body = html('div', { class: 'body' }, html('p', { role: 'status' }, t`Simulating…`), html('progress', { 'aria-label': t`Simulating…` }));
+  const closed = new AbortController();
+  showDialog(name, title, body).addEventListener('close', () => closed.abort());
+  await work(body, closed.signal).catch((error) => body.replaceChildren(...reasons(error)));
+}
+
+/** The address of a page of the site that opens a text. @param {string} page @param {string} text */
+export async function linkTo(page, text) {
+  return new URL(`${page}#${await writeLink({ text, version: (await site()).version, digest: '', at: 0 })}`, location.href).href;
+}
+
+/** @param {Simulator} simulator @param {Source} source @param {string} title @param {boolean} dark */
+export function replay(simulator, source, title, dark) {
+  return workInDialog('replay', title, async (body, signal) => {
+    const { block, summary } = await simulator.run(source, { block: true, signal, patience: PATIENCE });
+    if (!block) throw new Refusal('crash', summary.properties[0].seen ?? '', t`a run that panics has no picture`);
+    const model = await modelOf(block);
+    if (signal.aborted) return;
+    const view = new ClusterView(model, { dark, speed: 1 });
+    body.replaceChildren(view.element);
+    signal.addEventListener('abort', () => view.close());
+    view.seek(Math.max(0, (model.faults[0]?.from ?? 0) - LEAD));
+    if (!prefersStill()) view.play();
+  });
+}
+
+/** One seed gives a first answer in a third of the time. @param {Simulator} simulator @param {import('./system.js').System} system */
+export function capacity(simulator, system) {
+  const set = keysOf(system.get('expect')).length > 0 ? [] : USUAL_OBJECTIVE;
+  const bounds = keysOf(system.get('expect')).map((name) => `\`${name} ${system.get('expect', name)}\``).join(', ');
+  const objective = set.length > 0 ? t`Assumed objective: 99.9% of the requests succeed, and p99 is at most 300 ms. Select the users to set your own.` : t`Objective: ${bounds}.`;
+  return workInDialog('capacity', t`How much load does it take?`, async (body, signal) => {
+    const head = html('p', { class: 'small' }, ...withCode(objective));
+    const [status, bar] = body.children;
+    body.prepend(head);
+    const search = async (/** @type {number | undefined} */ seeds) => limits((await simulator.capacity({ text: system.text, set }, { seeds, signal, patience: PATIENCE })).summary);
+    status.before(...await search(1));
+    status.textContent = t`This is the answer of one seed. Checking it with two more…`;
+    bar.ariaLabel = status.textContent;
+    body.replaceChildren(head, ...await search(undefined));
+  });
+}
+
+/** @param {number} millihertz */
+const rate = (millihertz) => `${millihertz / 1000}/s`;
+
+/** @param {Capacity} found */
+function limits({ without_faults: healthy, with_faults: faulty, recovery, notes }) {
+  const ofObjective = (/** @type {Limit} */ { result, holds, limit_text: text }) => ({
+    limit: holds === 'above' ? t`at least ${text}` : t`up to ${text}`, always: t`every rate that was tried`, never: t`no rate meets the objective`, unknown: t`unknown`,
+  })[result];
+  const ofRecovery = (/** @type {Limit} */ { result, limit_text: text }) => ({
+    limit: t`the load must fall to ${text}`, always: t`it recovers by itself`, never: t`it does not recover in time`, unknown: t`unknown`,
+  })[result];
+  return [
+    section(t`Without faults`, ofObjective(healthy), healthy),
+    ...(faulty ? [section(t`With the faults in the text`, ofObjective(faulty), faulty)] : []),
+    ...(recovery ? [section(t`After an overload`, ofRecovery(recovery), recovery)] : []),
+    ...notes.map((note) => html('p', { class: 'small' }, t`Assumed:`, ' ', ...withCode(note))),
+  ];
+}
+
+/** @param {string} title @param {string} answer @param {Limit} limit */
+function section(title, answer, { interval, seeds, saturates, relief, warnings = [], refused, cut_short_at: cutShort, overload }) {
+  const lines = [
+    interval && seeds.length > 1 && t`${seeds.filter(({ limit }) => limit !== null).length} of ${seeds.length} seeds found a limit: ${rate(interval[0])} to ${rate(interval[1])}.`,
+    overload && t`The overload was ${rate(overload)}.`,
+    saturates && t`${saturates} saturates first.`,
+    relief?.changes.length && t`A run at ${rate(relief.at)} meets the objective with \`${relief.changes.join(', ')}\`.`,
+    refused && t`The search ends before ${rate(refused.value)}: ${refused.reason}.`,
+    cutShort && t`The search is not complete: at ${rate(cutShort)} a run reached its limit of events.`,
+    ...warnings,
+  ];
+  return html('section', {}, html('h3', {}, title), html('strong', {}, answer), ...lines.flatMap((line) => (line ? [html('p', {}, ...withCode(line))] : [])));
+}
+
+/** @param {string} text */
+export async function share(text) {
+  const words = WORDS.share;
+  const [here, playground] = await Promise.all(['architecture.html', 'playground.html'].map((page) => linkTo(page, text).catch(() => '')));
+  const link = html('input', { readonly: '', value: here, 'aria-label': words.linkLabel });
+  const copy = button(words.copy, { class: 'button primary', autofocus: '' }, async () => {
+    link.select();
+    if (await navigator.clipboard?.writeText(here).then(() => true, () => false)) copy.textContent = words.copied;
+  });
+  const file = URL.createObjectURL(new Blob([text], { type: 'application/toml' }));
+  showDialog('share', t`Share this system`,
+    ...(here ? [html('p', {}, words.link), html('div', { class: 'row' }, link, copy)] : [html('p', {}, words.large)]),
+    html('p', {}, words.repeat),
+    html('div', { class: 'row' }, html('pre', {}, `faultlab impact ${WORDS.file}`), html('a', { class: 'button', href: file, download: WORDS.file }, words.download)),
+    html('p', {}, playground && html('a', { href: playground }, t`Open it in the playground`)),
+  ).addEventListener('close', () => URL.revokeObjectURL(file));
+}

@@ -1,0 +1,156 @@
+// The form of what is selected in the drawing. A field changes its own setting only.
+import { button, html } from '../shell/explorer.js';
+import { t } from '../shell/language.js';
+import { nameOf } from './drawing.js';
+import { deletePart, disconnect, put, rename, withEntries } from './edits.js';
+import { USERS, keysOf } from './system.js';
+
+/**
+ * @import { Architecture } from './app.js'
+ * @import { System } from './system.js'
+ * @import { Path } from './toml.js'
+ */
+
+/** @param {string} legend @param {...Node} fields */
+const group = (legend, ...fields) => html('fieldset', {}, html('legend', {}, legend), ...fields);
+
+export class Form {
+  /** @param {Architecture} app @param {System} system */
+  constructor(app, system) {
+    this.app = app;
+    this.system = system;
+  }
+
+  /** @param {import('./drawing.js').Selection} selection */
+  contents({ from, to }) {
+    const title = to ? `${nameOf(from)} → ${to}` : nameOf(from);
+    const close = button('×', { class: 'button quiet', name: 'close', 'aria-label': t`Close` }, () => this.app.deselect());
+    return [html('header', {}, html('h2', { tabindex: -1, name: 'title' }, title), close), ...(to ? this.#ofCalls(from, to) : this.#ofPart(from))];
+  }
+
+  /** @param {string} name */
+  #ofPart(name) {
+    const { system } = this;
+    if (name === USERS) return this.#ofUsers();
+    const { kind, path = [] } = system.parts.get(name) ?? {};
+    const ofEndpoints = system.routesOf(name).slice(1).map((route) => group(route.target, ...this.#time([...route.path, 'time'], '')));
+    const fields = kind === 'queue' ? [group(t`Queue`, this.#count(t`Capacity`, [...path, 'capacity'], 1_000_000))] : [
+      group(t`Service`, this.#count(t`Instances`, [...path, 'instances'], 1), this.#count(t`Workers each`, [...path, 'workers'], this.#unlessProfile(path, 10)),
+        ...this.#time([...path, 'time'], '1ms'), this.#count(t`Queue length`, [...path, 'queue'], this.#unlessProfile(path, 100), 0)),
+      ...ofEndpoints,
+    ];
+    fields[0].children[0].after(this.#name(name));
+    // Without any service in the text, the simulator would rank one of its own.
+    const isLast = kind === 'service' && keysOf(system.get('config', 'services')).length === 1;
+    return [...fields, this.#callees(name), ...(isLast ? [] : [this.#remover(t`Delete ${name}`, (now) => deletePart(now, name))])];
+  }
+
+  #ofUsers() {
+    const { system } = this;
+    const pace = system.get('workload', 'pace', 'think') ? this.#text(t`Pause of a client`, ['workload', 'pace', 'think'], '') : this.#text(t`Rate`, ['workload', 'pace', 'rate'], '100/s');
+    return [
+      group(t`Load`, system.get('workload', 'curve') ? html('p', {}, t`The load follows the curve in the text.`) : pace, this.#count(t`Clients`, ['workload', 'clients'], 1)),
+      group(t`Objective`, this.#text(t`Success rate`, ['expect', 'success_rate'], t`such as >= 99%`), this.#text(t`Latency (p99)`, ['expect', 'latency_p99'], t`such as <= 300ms`)),
+      group(t`Defaults of all calls`, ...this.#patience(['config', 'calls'])),
+      this.#callees(USERS),
+    ];
+  }
+
+  /** @param {string} from @param {string} to */
+  #ofCalls(from, to) {
+    const { app, system } = this;
+    const calls = system.calls.filter((call) => call.from === from && call.to === to);
+    const back = button(t`Edit ${nameOf(from)}`, { class: 'button', name: 'back' }, () => app.select({ from }));
+    const remover = this.#remover(t`Remove this call`, (now) => disconnect(now, from, to));
+    if (system.parts.get(from)?.kind === 'queue') return [html('p', {}, t`${to} gets each message of ${from}.`), back];
+    if (from === USERS) {
+      const weights = calls.map(({ target, path }) => this.#field(target, path, { type: 'number', min: 1, placeholder: 1 }, (now, input) => put(withEntries(now), path, input.valueAsNumber || 1)));
+      const hasOthers = system.calls.some((call) => call.from === USERS && call.to !== to);
+      return [group(t`Weight among the users’ requests`, ...weights), group(t`All calls of the users`, ...this.#patience(['workload', 'call'])), back, ...(hasOthers ? [remover] : [])];
+    }
+    const groups = calls.map(({ target, path }) => group(path[3] === 'endpoints' ? `${from}/${path[4]} → ${target}` : t`Call of ${target}`, ...this.#patience(path),
+      this.#switch(t`Optional: the request goes on without it`, [...path, 'optional'], true), this.#switch(t`Circuit breaker`, [...path, 'breaker'], 5)));
+    return [...groups, back, remover];
+  }
+
+  /** The calls of a part, and a way to add one without a drag. @param {string} name */
+  #callees(name) {
+    const { app, system } = this;
+    const called = new Set(system.calls.filter(({ from }) => from === name).map(({ to }) => to));
+    const others = [...system.parts.keys()].filter((other) => ![USERS, name].includes(other) && !called.has(other));
+    const choice = html('select', { name: 'callee', 'aria-label': t`Service to call` }, html('option', { value: '' }, t`a new service`), ...others.map((other) => html('option', { value: other }, other)));
+    const links = [...called].map((to) => button(`→ ${to}`, { class: 'button', name: `call ${to}` }, () => app.select({ from: name, to })));
+    return group(t`Calls`, html('div', { class: 'wide' }, ...links),
+      html('div', { class: 'wide' }, choice, button(t`Add call`, { class: 'button', name: 'connect' }, () => app.connect(name, choice.value || undefined))));
+  }
+
+  /** @param {string} name */
+  #name(name) {
+    const input = html('input', { name: 'name', value: name, autocapitalize: 'off', spellcheck: 'false' });
+    input.addEventListener('input', () => input.setCustomValidity(''));
+    input.addEventListener('change', () => {
+      const wanted = input.value.trim();
+      if (wanted === name) return;
+      if (!/^[\w.-]+$/.test(wanted)) input.setCustomValidity(t`Use letters, digits, “-”, “_” and “.”.`);
+      else if (this.system.parts.has(wanted)) input.setCustomValidity(t`This name is taken.`);
+      if (input.reportValidity()) this.app.edit((now) => rename(now, name, wanted), { from: wanted });
+    });
+    return html('label', { class: 'wide' }, t`Name`, input);
+  }
+
+  /** @param {string} label @param {(system: System) => string} change */
+  #remover(label, change) {
+    return button(label, { class: 'button danger', name: 'remove' }, () => {
+      this.app.deselect();
+      this.app.edit(change);
+    });
+  }
+
+  /** A product's profile has other defaults, which only the simulator knows. @param {Path} path @param {string | number} usual */
+  #unlessProfile(path, usual) {
+    return this.system.get(...path, 'profile') ? '' : usual;
+  }
+
+  /** @param {Path} path Of a call, or of the defaults of calls. */
+  #patience(path) {
+    const { system } = this;
+    const isSpecial = system.get('config', 'mesh') || [path, ['config', 'calls']].some((at) => system.get(...at, 'profile') || system.get(...at, 'total_timeout'));
+    const inherited = (/** @type {string} */ key, /** @type {string} */ usual) => String((path[1] === 'calls' ? undefined : system.get('config', 'calls', key)) ?? (isSpecial ? '' : usual));
+    return [this.#text(t`Timeout`, [...path, 'timeout'], inherited('timeout', '1s')), this.#count(t`Retries`, [...path, 'retries'], inherited('retries', '0'), 0)];
+  }
+
+  /** A distribution gets a field for each of its numbers. @param {Path} path @param {string} usual */
+  #time(path, usual) {
+    const keys = keysOf(this.system.get(...path));
+    if (keys.some((key) => typeof this.system.get(...path, key) !== 'string')) return [html('p', {}, t`Its time is set in the text.`)];
+    return keys.length > 0 ? keys.map((key) => this.#text(t`Time (${key})`, [...path, key], '')) : [this.#text(t`Time per request`, path, usual)];
+  }
+
+  /** @param {string} label @param {Path} path @param {string} placeholder */
+  #text(label, path, placeholder) {
+    return this.#field(label, path, { placeholder, autocapitalize: 'off', spellcheck: 'false' }, (now, input) => put(now, path, input.value.trim() || undefined));
+  }
+
+  /** @param {string} label @param {Path} path @param {string | number} placeholder */
+  #count(label, path, placeholder, min = 1) {
+    return this.#field(label, path, { type: 'number', min, max: 1e9, placeholder }, (now, input) => put(now, path, input.value ? input.valueAsNumber : undefined));
+  }
+
+  /** @param {string} label @param {Path} path @param {unknown} on */
+  #switch(label, path, on) {
+    // A call cannot switch off what the defaults have switched on.
+    const isInherited = Boolean(this.system.get('config', 'calls', path[path.length - 1]));
+    const attributes = { type: 'checkbox', ...((isInherited || this.system.get(...path)) ? { checked: '' } : {}), ...(isInherited && { disabled: '' }) };
+    return this.#field(label, path, attributes, (now, input) => put(now, path, input.checked ? on : undefined));
+  }
+
+  /** @param {string} label @param {Path} path @param {Record<string, string | number>} attributes @param {(system: System, input: HTMLInputElement) => string} change */
+  #field(label, path, attributes, change) {
+    // The field keeps its name, and so the focus, when its service is renamed.
+    const input = html('input', { name: (path[1] === 'services' ? path.slice(3) : path).join('.'), value: String(this.system.get(...path) ?? ''), ...attributes });
+    // A field that is replaced after a rename reports what was typed into it, and would bring the old name back.
+    const isCurrent = () => path[1] !== 'services' || this.app.system?.parts.has(String(path[2]));
+    input.addEventListener('change', () => isCurrent() && input.reportValidity() && this.app.editByField((now) => change(now, input)));
+    return html('label', {}, label, input);
+  }
+}

@@ -1,0 +1,92 @@
+// The results of `impact` in words and colours. `crates/cli/src/impact/words.rs` does the same for the command.
+import { t } from '../shell/language.js';
+
+/**
+ * @import { Loss, Ranking, Row, Tried } from '../simulator/types.js'
+ * @typedef {'none' | 'low' | 'some' | 'high' | 'unknown'} Level
+ */
+
+/** The faults that each instance, service, machine and zone gets. @type {Record<string, string>} */
+export const FAULTS = { slow: t`slow`, errors: t`errors`, crash: t`crash`, 'cut off': t`cut off` };
+
+/** The events that count like the fault of a row. */
+const LONG_ABSENCES = ['failover', 'silent failover', 'long crash'];
+
+/** Rounds up, so that a loss is never shown as none. @param {number} ppm */
+export function percent(ppm) {
+  const tenths = Math.ceil(ppm / 1000);
+  if (tenths === 0) return '0';
+  return tenths < 100 ? `${(tenths / 10).toFixed(1)}%` : `${Math.floor((tenths + 5) / 10)}%`;
+}
+
+/** @param {Loss} loss */
+export const cell = (loss) => (loss.recovers === null ? '?' : `${loss.guessed.length > 0 ? '~' : ''}${percent(loss.share_ppm)}`);
+
+/** @param {Loss} loss @returns {Level} */
+export function levelOf({ share_ppm: share, recovers }) {
+  if (recovers === false || share >= 500_000) return 'high';
+  if (recovers === null) return 'unknown';
+  if (share >= 50_000) return 'some';
+  return share > 0 ? 'low' : 'none';
+}
+
+/** The greatest loss of some rows. One that is unknown may be greater than any. @param {Row[]} rows @returns {Loss | undefined} */
+export function greatest(rows) {
+  const weight = (/** @type {Loss} */ loss) => loss.share_ppm + (loss.recovers ? 0 : 1e6) + (levelOf(loss) === 'high' && !loss.recovers ? 1e6 : 0);
+  return rows.flatMap((row) => Object.values(row.faults)).sort((one, other) => weight(other) - weight(one))[0];
+}
+
+/** The rows and events that decide whether something is a single point of failure. @param {Row[]} rows @param {Ranking} [ranking] */
+export const counted = (rows, ranking) => [...rows, ...ranking?.events.filter(({ worst }) => LONG_ABSENCES.includes(worst)) ?? []];
+
+/** The service or queue of a row. An instance has a number, unless it is the only one. @param {Row} row @param {Map<string, unknown>} parts */
+export function partOf({ target, kind, instances }, parts) {
+  if (kind !== 'instance') return kind === 'service' ? target : '';
+  return instances === 1 && parts.has(target) ? target : target.replace(/-\d+$/, '');
+}
+
+/** @param {Row} row */
+export function scopeOf({ kind, instances }) {
+  if (kind === 'instance') return instances === 1 ? t`only instance` : t`1 of ${instances}`;
+  return kind === 'service' ? t`whole service` : '';
+}
+
+/** @param {string} who @param {string} fault */
+function happens(who, fault) {
+  return {
+    slow: t`${who} is slow`, errors: t`${who} returns errors`, crash: t`${who} crashes`, 'cut off': t`${who} is cut off`,
+    rollout: t`${who} is rolled out`, failover: t`${who} crashes and fails over`, 'silent failover': t`${who} is cut off and fails over`,
+    'long crash': t`${who} stays down`, peak: t`the load doubles`, 'long peak': t`the load doubles for minutes`, growth: t`the load doubles slowly`,
+  }[fault] ?? `${who}: ${fault}`;
+}
+
+/** Such as `all of shop is slow`. @param {Row} row @param {string} fault */
+export function happening({ target, kind, assumed }, fault) {
+  if (assumed && kind === 'machine') return t`a machine is lost`;
+  if (assumed && kind === 'zone') return t`a zone is lost`;
+  return happens(kind === 'service' && fault !== 'rollout' ? t`all of ${target}` : target, fault);
+}
+
+/** Such as `37% of the requests are lost`. @param {Loss} loss */
+export function outcome(loss) {
+  if (loss.recovers === null) return t`the loss is unknown`;
+  const part = loss.parts.find(({ share_ppm }) => share_ppm === loss.share_ppm && share_ppm > loss.share_of_all_ppm);
+  let lost = loss.share_ppm > 0 ? t`${cell(loss)} of the requests are lost` : t`nothing is lost`;
+  if (part) lost = part.queue ? t`${cell(loss)} of the messages in ${part.name} are lost` : t`${cell(loss)} of the requests to ${part.name} are lost`;
+  return loss.recovers ? lost : t`${lost}, and the system does not recover`;
+}
+
+/** @param {Row} row @param {string} fault */
+export const sentence = (row, fault) => t`If ${happening(row, fault)}, ${outcome(row.faults[fault])}.`;
+
+/** What a cure achieves, what it leaves, and what it makes worse. @param {Row} row @param {Tried} tried */
+export function effects(row, { result, remains, harm }) {
+  const uncured = row.faults[row.worst];
+  const lines = [t`With it, ${outcome(result)}.`];
+  if (result.lost > 0) lines.push(t`That is ${result.lost} requests in place of ${uncured.lost}.`);
+  if (remains) lines.push(t`But if ${happening(row, remains.fault)}, ${outcome(remains.result)}.`);
+  if (!harm) return lines;
+  const { before, result: after } = harm;
+  const change = after.share_ppm > before.share_ppm * 1.05 ? t`It was ${cell(before)} before.` : t`That is ${after.lost} requests in place of ${before.lost}.`;
+  return [...lines, t`It has a price: if ${happens(harm.target, harm.fault)}, ${outcome(after)}.`, change];
+}
