@@ -16,7 +16,9 @@ export function skeleton(root, page) {
   });
   const hits = h('output');
   const parts = {
-    search, hits, bar: h('div.bar', { role: 'toolbar' }), diagram: h('div.diagram'), overview: h('div.overview'), charts: h('div.charts'), request: h('div.request', { hidden: true, role: 'region', 'aria-label': T.request.show }), legend: h('div.legend', { role: 'group', 'aria-label': T.legend }),
+    search, hits, bar: h('div.bar', { role: 'toolbar' }), diagram: h('div.diagram'), overview: h('div.overview'),
+    charts: h('div.charts', { role: 'region', 'aria-label': T.charts, tabIndex: 0 }),
+    request: h('div.request', { hidden: true, role: 'region', 'aria-label': T.request.show }), legend: h('div.legend', { role: 'group', 'aria-label': T.legend }),
     logs: h('div.logs', { hidden: true, role: 'region', 'aria-label': T.logs }),
     popover: h('div.popover', { hidden: true, role: 'dialog', 'aria-label': T.filters }), status: h('div.unseen', { role: 'status', 'aria-live': 'polite' }),
     ...panel(page),
@@ -87,7 +89,7 @@ function panel(page) {
 function handle(parts) {
   const resize = (width) => { parts.panel.style.width = `${Math.max(240, Math.min(width, window.innerWidth - 360))}px`; };
   let from = null;
-  return h('div.handle', {
+  const edge = h('div.handle', {
     role: 'separator', 'aria-orientation': 'vertical', 'aria-label': T.resize, tabIndex: 0,
     onkeydown: (event) => {
       const step = { ArrowLeft: 24, ArrowRight: -24 }[event.key];
@@ -102,4 +104,7 @@ function handle(parts) {
     onpointermove: (event) => from && resize(from.width + from.x - event.clientX),
     onpointerup: () => { from = null; },
   });
+  // Its value is the panel's share of the window, in percent.
+  new ResizeObserver(() => edge.setAttribute('aria-valuenow', String(Math.round((100 * parts.panel.offsetWidth) / window.innerWidth)))).observe(parts.panel);
+  return edge;
 }

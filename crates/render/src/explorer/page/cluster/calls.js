@@ -105,7 +105,7 @@ export class Calls {
       bar.style.width = `${(100 * queue) / service.queue.reduce((most, length) => Math.max(most, length), 10)}%`;
       const instances = pips.length > PIPS ? [T.cluster.instances(pips.filter((pip) => pip !== 'down').length, pips.length)] : pips.map((pip) => html('i', { class: `is-${pip}` }));
       const below = [html('span', { class: 'cv-pips' }, ...instances), html('span', { class: 'cv-queue' }, html('span', {}, bar), T.cluster.queue(amount(queue)))];
-      set(target.element, { 'data-tone': tone, 'data-role': down ? 'down' : 'service', 'aria-label': T.cluster.node(target.name, caption) })
+      set(target.element, { 'data-tone': tone, 'data-role': down ? 'down' : 'service', title: T.cluster.node(target.name, caption) })
         .replaceChildren(html('b', {}, target.name), html('span', {}, caption), ...(target.client ? [html('span', {}, p99 === null ? '' : `p99 ${latency(p99)}`)] : below));
     });
   }

@@ -106,7 +106,7 @@ export class Ring {
       target.shown = shown;
       const { element } = target;
       const badge = status.down ? 'down' : status.paused ? 'paused' : status.trouble || status.impaired.length > 0 ? 'impaired' : LEADING.has(status.role) ? 'crown' : '';
-      set(element, { 'aria-label': T.cluster.node(target.name, role), 'data-role': status.down ? 'down' : status.role, 'data-badge': badge });
+      set(element, { title: T.cluster.node(target.name, role), 'data-role': status.down ? 'down' : status.role, 'data-badge': badge });
       element.style.setProperty('--fill', fill);
       element.style.setProperty('--on-fill', inkOn(fill));
       element.querySelector('path')?.setAttribute('d', badge ? BADGES[badge] : '');

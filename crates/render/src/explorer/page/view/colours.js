@@ -56,11 +56,12 @@ export function kindColours(models, colours) {
 
 /** Black or white, whichever stands out more on a colour. @param {string} colour As `#rrggbb`. */
 export function inkOn(colour) {
-  return luminance(colour) > 0.21 ? '#1c2026' : '#ffffff';
+  return luminance(colour) > 0.179 ? '#000000' : '#ffffff';
 }
 
 /** How light a colour is to the eye, from 0 to 1 (WCAG 2). */
 function luminance(colour) {
-  const [red, green, blue] = [1, 3, 5].map((at) => (parseInt(colour.slice(at, at + 2), 16) / 255) ** 2.2);
+  const linear = (/** @type {number} */ value) => (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4);
+  const [red, green, blue] = [1, 3, 5].map((at) => linear(parseInt(colour.slice(at, at + 2), 16) / 255));
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }
