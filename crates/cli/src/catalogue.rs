@@ -66,8 +66,17 @@ pub(super) fn book() -> &'static Texts {
 
 /// The texts of the gettext files that the program carries.
 pub fn chinese() -> impl Iterator<Item = &'static str> {
+    chinese_files().map(|(_, text)| text)
+}
+
+/// The same with their paths.
+pub(super) fn chinese_files() -> impl Iterator<Item = (&'static str, &'static str)> {
     static CHINESE: OnceLock<Texts> = OnceLock::new();
-    CHINESE.get_or_init(build().chinese).iter().filter(|(name, _)| name.ends_with(".po")).map(|(_, text)| *text)
+    CHINESE
+        .get_or_init(build().chinese)
+        .iter()
+        .filter(|(name, _)| name.ends_with(".po"))
+        .map(|(name, text)| (&**name, *text))
 }
 
 /// Every pattern.

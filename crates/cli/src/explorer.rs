@@ -1,13 +1,15 @@
 //! The run explorer's page: made for a run, opened in a browser.
 
+use super::catalogue;
 use super::files::Sibling;
 use super::output::{self, Failure};
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::engine::{SpanRange, Time};
 use faultlab_render::explorer::{self, Extent, Shown};
+use faultlab_render::text::Locale;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
-use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
+use faultlab_scenario::{AnyScenario, Group, RunOptions, RunReport};
 use std::cell::LazyCell;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -56,11 +58,9 @@ impl<'a> Ready<'a> {
             None => scenario.states(options, extent.states, RecordId(u64::MAX)),
         };
         let mut summary = super::text::summary(report).for_explorer(report);
+        faultlab_api::results::run::explain(&mut summary, scenario, report);
         if let Some(blame) = super::text::first_blame(scenario, report) {
             summary["blame"] = blame.into();
-        }
-        if let Some(story) = scenario.story().filter(|_| report.seed == scenario.seed()) {
-            summary["story"] = story;
         }
         if let Some(logs) = super::programs::logs(scenario, report) {
             summary["logs"] = logs;
@@ -86,6 +86,17 @@ impl<'a> Ready<'a> {
     /// The page of this run alone.
     pub(super) fn page(&self) -> String {
         explorer::page(&self.shown())
+    }
+
+    /// The same in a language.
+    pub(super) fn page_in(&self, locale: Locale) -> String {
+        if locale != Locale::Chinese {
+            return self.page();
+        }
+        let has_pattern = |group: &&Group| group.patterns.iter().any(|pattern| pattern.name() == self.report.pattern);
+        let group = catalogue::groups().iter().find(has_pattern).map_or("", |group| group.name);
+        let files = Vec::from_iter(catalogue::chinese_files());
+        explorer::in_chinese(&self.page(), &files, group, self.about, &self.summary)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use faultlab_render::explorer;
 use faultlab_report::graph::{CallGraph, GraphSummary};
-use faultlab_scenario::{RunReport, Summary};
+use faultlab_scenario::{AnyScenario, RunReport, Summary};
 use serde_json::Value;
 
 /// What `summary.json` holds.
@@ -42,5 +42,23 @@ impl<'r> Data<'r> {
             summary["drawing"] = serde_json::to_value(drawing).expect("a drawing is plain data");
         }
         summary
+    }
+}
+
+/// Adds to the summary [for the explorer](Data::for_explorer) the story of a scenario, and the settings that are to blame.
+pub fn explain(summary: &mut Value, scenario: &dyn AnyScenario, report: &RunReport) {
+    // Both are about the scenario's own seed.
+    if report.seed != scenario.seed() {
+        return;
+    }
+    if let Some(story) = scenario.story() {
+        summary["story"] = story;
+    }
+    for property in summary["properties"].as_array_mut().into_iter().flatten() {
+        let is_violated = |name: &&str| report.violations().any(|(violated, _)| violated == *name);
+        let blamed = property["name"].as_str().filter(is_violated).map(|name| scenario.blamed_settings(name));
+        if let Some(blamed) = blamed.filter(|blamed| !blamed.is_empty()) {
+            property["weak_settings"] = serde_json::to_value(blamed).expect("settings are plain data");
+        }
     }
 }

@@ -3,7 +3,7 @@
 use super::request::Wanted;
 use super::source::NAME;
 use crate::refusal::Result;
-use crate::results::run::Data;
+use crate::results::run::{Data, explain};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Trace};
 use faultlab_ops::{self as ops, Control, Loaded};
@@ -28,9 +28,7 @@ pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Re
         let extent = Extent::of(trace, None);
         let states = &plan.states(&RunOptions { seed: None, trace: true }, extent.states, RecordId(u64::MAX));
         let summary = &mut summary.for_explorer(&report);
-        if let Some(story) = plan.story() {
-            summary["story"] = story;
-        }
+        explain(summary, &*plan, &report);
         let block = explorer::block(&Shown { trace, states: &states, extent, about: plan.about(), summary });
         answer["block"] = BASE64_STANDARD.encode(block).into();
     }

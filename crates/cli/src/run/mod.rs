@@ -14,6 +14,7 @@ use super::{Exit, programs, text, verify};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{Record, RecordKind};
 use faultlab_ops::{self as ops, Control};
+use faultlab_render::text::Locale;
 use faultlab_report::timeline::{self, Interval};
 use faultlab_report::words;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
@@ -77,6 +78,10 @@ pub(super) struct Arguments {
     /// The part of a long run that the page shows in full, such as 10s..12s
     #[arg(long, value_name = "FROM..TO", value_parser = explorer::window, conflicts_with = "no_files")]
     window: Option<Interval>,
+
+    /// The language of the page: `en` or `zh-CN` [default: the variable FAULTLAB_LANG, or `en`]
+    #[arg(long, value_name = "LANG", conflicts_with_all = ["no_files", "no_page"])]
+    lang: Option<Locale>,
 
     /// Also write the charts as PNG
     #[arg(long)]
@@ -276,10 +281,16 @@ fn simulate(
                 let folder = unique(folder, names);
                 // If another scenario of this command has the same name, a link might lead to the wrong page.
                 let siblings = if folder == planned { siblings } else { &[] };
+                // Scripts that set the variable to another language ran before pages knew it, so that is no mistake.
+                let locale = Locale::chosen(arguments.lang).unwrap_or_default();
                 let page = || {
                     let states = states?;
                     let states = || Some(states.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
-                    Some(Ready::new(&*scenario, &options, &report, arguments.window, states)?.beside(siblings).page())
+                    Some(
+                        Ready::new(&*scenario, &options, &report, arguments.window, states)?
+                            .beside(siblings)
+                            .page_in(locale),
+                    )
                 };
                 let again = text::replay(path, &replay(arguments));
                 results::write(&*scenario, &report, page, &folder, &again, arguments.png)

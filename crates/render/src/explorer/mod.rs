@@ -49,6 +49,7 @@
 //! led to the first violation, or else the end of the run. The head says what was left out, and the page shows it.
 
 mod block;
+mod chinese;
 mod extent;
 mod gauges;
 mod graph;
@@ -58,6 +59,7 @@ mod rows;
 mod tests;
 
 pub use block::encode as block;
+pub use chinese::in_chinese;
 pub use extent::Extent;
 pub use graph::graph_data;
 pub use page::{Shown, compare, page};

@@ -38,6 +38,27 @@ impl FromStr for Locale {
     }
 }
 
+/// An entry of a gettext file.
+pub(crate) struct Entry {
+    /// Empty if it has none.
+    pub(crate) context: String,
+    pub(crate) english: String,
+    pub(crate) translation: String,
+}
+
+impl Entry {
+    /// Those of a file that are neither empty nor fuzzy.
+    pub(crate) fn all(file: &str) -> Vec<Self> {
+        let is_fuzzy = |line: &str| line.starts_with("#,") && line.contains("fuzzy");
+        let read = |entry: &str| {
+            let [context, english, translation] = ["msgctxt ", "msgid ", "msgstr "].map(|word| field(entry, word));
+            (!english.is_empty() && !translation.is_empty()).then_some(Self { context, english, translation })
+        };
+        let file = file.replace("\r\n", "\n");
+        file.split("\n\n").filter(|entry| !entry.lines().any(is_fuzzy)).filter_map(read).collect()
+    }
+}
+
 /// Translations by their English. The default has none, so everything stays in English.
 #[derive(Clone, Debug, Default)]
 pub struct Dictionary(BTreeMap<String, String>);
@@ -45,25 +66,18 @@ pub struct Dictionary(BTreeMap<String, String>);
 impl Dictionary {
     /// Reads the texts of gettext files. An entry that is empty, fuzzy or has a context is left out.
     pub fn read<'a>(files: impl IntoIterator<Item = &'a str>) -> Self {
-        let mut entries = BTreeMap::new();
-        for file in files {
-            let file = file.replace("\r\n", "\n");
-            let is_special =
-                |line: &str| line.starts_with("msgctxt") || line.starts_with("#,") && line.contains("fuzzy");
-            for entry in file.split("\n\n").filter(|entry| !entry.lines().any(is_special)) {
-                let english = field(entry, "msgid ");
-                let translation = field(entry, "msgstr ");
-                if !english.is_empty() && !translation.is_empty() {
-                    entries.insert(key(&english), without_markup(&translation));
-                }
-            }
-        }
-        Self(entries)
+        let entries = files.into_iter().flat_map(Entry::all).filter(|entry| entry.context.is_empty());
+        Self(entries.map(|entry| (key(&entry.english), without_markup(&entry.translation))).collect())
+    }
+
+    /// The translation of one paragraph.
+    pub(crate) fn get(&self, english: &str) -> Option<&str> {
+        self.0.get(&key(english)).map(String::as_str)
     }
 
     /// A text with each of its paragraphs translated. One without a translation stays as it is.
     pub fn tr(&self, text: &str) -> String {
-        let paragraph = |english| self.0.get(&key(english)).map_or(english, String::as_str);
+        let paragraph = |english| self.get(english).unwrap_or(english);
         text.split("\n\n").map(paragraph).collect::<Vec<_>>().join("\n\n")
     }
 

@@ -2,5 +2,6 @@
 
 mod dictionary;
 
+pub(crate) use dictionary::Entry;
 pub use dictionary::{Dictionary, Locale};
 pub use faultlab_report::lines::broken;
