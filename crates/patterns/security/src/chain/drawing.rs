@@ -87,7 +87,9 @@ impl Painter {
         }
         let point = |id: BlockId| Some((f64::from(id.height) - f64::from(first), *lanes.get(&id)? as f64));
         let heights = (first..first + HEIGHTS).map(|height| height.to_string()).collect();
-        let names = (0..ends.len().max(2)).map(|lane| if lane == 0 { "best chain" } else { "abandoned" }.to_owned());
+        // A player shows these names long before the race is decided.
+        let name = |lane| if lane == 0 { "wins in the end" } else { "loses in the end" };
+        let names = (0..ends.len().max(2)).map(|lane| name(lane).to_owned());
         let mut panel =
             Panel::new(Axis::Names(heights), Axis::Names(names.collect())).height(60 * ends.len().clamp(2, 8) as u32);
         for (block, time) in &shown {
