@@ -11,7 +11,7 @@ import { Mistake } from './text.js';
  * @typedef {{ name: string, default: string, about: string }} Setting
  * @typedef {{ name: string, kind: string, claim: string, why: string }} Property
  * @typedef {{ name: string, about: string, history: string, caught_by: string, scenario: string }} Bug
- * @typedef {{ name: string, properties: Property[], bugs: Bug[], config: Setting[], workload: Setting[], gauges: { name: string }[],
+ * @typedef {{ name: string, roles: string[], properties: Property[], bugs: Bug[], config: Setting[], workload: Setting[], gauges: { name: string }[],
  *   tables: { path: string, settings: Setting[] }[] }} Pattern
  * @typedef {{ study: string, about: string, source: string }} Study
  */

@@ -54,3 +54,17 @@ fn the_lab_gives_its_hints_in_chinese() {
     assert!(hint.lines().filter(|line| !line.is_empty()).all(has_chinese), "{hint}");
     assert!(!has_chinese(&place.run(&["lab", "hint"]).out));
 }
+
+#[test]
+fn a_page_carries_the_chinese_of_its_own_run() {
+    let place = Place::new();
+    place.run(&["run", "lock/stories/two_holders", "--lang", "zh-CN"]).exits(code::PASSED);
+    let page = place.read(place.tree().iter().find(|file| file.ends_with("two_holders/report.html")).unwrap());
+    assert!(page.contains("<html lang=\"zh-CN\">"));
+    // A button, a role, a caption, a sentence of the pattern and a cause, each before its translation.
+    for english in ["Apply the cure", "storage", "prepares to write 1.", "so an addition is lost.", "its lease has ended"] {
+        let mut translations = page.split(&format!("{english}\",\"")).skip(1).filter_map(|rest| rest.split('"').next());
+        assert!(translations.any(has_chinese), "{english}");
+    }
+    assert!(!page.contains("becomes the leader for term"));
+}

@@ -1,10 +1,11 @@
 // What came of a run: in a few words, and in full.
-import { button, html, moment } from '../shell/explorer.js';
+import { blameWords, button, html, moment } from '../shell/explorer.js';
 import { recognised, t, translated } from '../shell/language.js';
 import { WORDS } from './strings.js';
 
 /**
- * @typedef {{name: string, claim?: string, standing: string, status: string, purpose?: string, seen?: string, untested?: string, at_ns?: number}} Property
+ * @typedef {{name: string, claim?: string, standing: string, status: string, purpose?: string, seen?: string, untested?: string, at_ns?: number,
+ *   weak_settings?: Parameters<typeof blameWords>[0][]}} Property
  * @typedef {{verdict: string, digest: string, end?: string, properties: Property[],
  *   expectations?: {name: string, bound: string, actual: unknown, status: string}[]}} Summary
  */
@@ -38,8 +39,9 @@ export function details({ properties, expectations = [], digest }, { about, card
     if (property.untested) return row(toneOf(property), name, translated(claim), html('p', {}, t`Not tested: ${recognised('violations', property.untested)}`));
     const seen = recognised('violations', property.seen ?? '');
     const notes = [at !== undefined && words.at(moment(at, 1e6)), status === 'met' && words.expected].filter(Boolean);
+    const blamed = (property.weak_settings ?? []).map((weak) => html('p', { class: 'cure' }, blameWords(weak).replaceAll('`', '')));
     const link = at === undefined ? [] : [button(words.show, { class: 'button' }, () => show(at))];
-    return row(toneOf(property), name, translated(claim), ...(seen ? [html('p', {}, notes.length > 1 ? t`${seen} (${notes[0]}, ${notes[1]})` : notes.length > 0 ? t`${seen} (${notes[0]})` : seen), ...link] : []));
+    return row(toneOf(property), name, translated(claim), ...(seen ? [html('p', {}, notes.length > 1 ? t`${seen} (${notes[0]}, ${notes[1]})` : notes.length > 0 ? t`${seen} (${notes[0]})` : seen), ...blamed, ...link] : []));
   });
   return [
     ...section(words.about, about ? [html('p', {}, about)] : []),

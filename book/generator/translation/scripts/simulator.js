@@ -45,6 +45,16 @@ export function descriptions(name) {
 /** @param {string} name A pattern's. */
 export const claims = (name) => noted('What a property claims', pattern(name).properties.map(({ claim }) => claim));
 
+/** @param {string} name A pattern's. */
+export const roles = (name) => noted('The role of a node', pattern(name).roles);
+
+/** Why settings give up a guarantee, and their cures. Names of properties and plain settings need no translation. @param {string} folder */
+export function cures(folder) {
+  const files = rustFiles(folder).filter((path) => /\/(?:tradeoffs|running\/weak|plans\/absence)\.rs$/.test(path));
+  const isSetting = (/** @type {Text} */ { text }) => /^(?:[\w.*[\] ]+ = (?:\{.*\}|\[.*\]|[^ ,;]+)(?:, |$))+$/.test(text);
+  return stringsIn(files).filter(isDistinct).filter((one) => !isSetting(one));
+}
+
 /** The words in a pattern's own picture. @param {{ name: string, group: string }} listed */
 export function pictureLabels({ name, group }) {
   const pictures = rustFiles(`crates/patterns/${group}/src`).filter((path) => [`/${name}/picture.rs`, `/${name}/drawing.rs`].some((end) => path.endsWith(end)));

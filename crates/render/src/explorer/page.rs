@@ -47,6 +47,7 @@ const MODULES: &[Module] = &modules![
     "run/states.js",
     "run/differ.js",
     "run/words.js",
+    "run/blame.js",
     "run/filter.js",
     "run/families.js",
     "run/spans.js",

@@ -2,6 +2,7 @@
 import { NONE, WHAT } from '../run/kinds.js';
 import { lowerBound, wasStopped } from '../run/messages.js';
 import { faultWords, nameOf, nodeName, seenAt, textOf, words } from '../run/words.js';
+import { translated } from '../text/gettext.js';
 import { T } from '../text/strings.js';
 
 /** @typedef {import('./scene.js').Model} Model */
@@ -94,7 +95,7 @@ export class Chronicle {
     if (node === NONE) return { text: this.ofTheWorld(begin), tone: run.what[begin] === WHAT.FAULT_BEGIN ? 'fault' : 'plain', node };
     // What a node has just received need not be the reason for its new role: a leader is elected by a majority, not by the last vote.
     const role = all(WHAT.ROLE).at(-1);
-    if (role !== undefined && run.what[begin] !== WHAT.START) return { text: S.becomes(nodeName(run, node), nameOf(run, role)), tone: 'plain', node };
+    if (role !== undefined && run.what[begin] !== WHAT.START) return { text: S.becomes(nodeName(run, node), translated(nameOf(run, role))), tone: 'plain', node };
     const effects = [
       ...all(WHAT.RETURN).slice(0, 1).map((at) => S.results[run.m[at]](quoted(textOf(run, at)))),
       ...this.sendings(all(WHAT.SEND)),

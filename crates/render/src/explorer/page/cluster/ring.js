@@ -3,6 +3,7 @@ import { oneLine } from './scene.js';
 import { between, polar, turn } from './geometry.js';
 import { html, set, svg } from '../graph/elements.js';
 import { inkOn } from '../view/colours.js';
+import { translated } from '../text/gettext.js';
 import { T } from '../text/strings.js';
 
 /** @typedef {import('./geometry.js').Point} Point */
@@ -97,7 +98,7 @@ export class Ring {
       const labelled = !target.client && this.hasLabels;
       const state = labelled && !status.down ? scene.state(node, moment) : { lines: [], timer: null, inbox: 0 };
       if (state.timer) this.timers.set(node, state.timer);
-      const role = status.down ? T.down : [status.trouble || status.role, status.paused && T.paused, ...status.impaired].filter(Boolean).join(', ');
+      const role = status.down ? T.down : [status.trouble || translated(status.role), status.paused && T.paused, ...status.impaired].filter(Boolean).join(', ');
       // Tables say the same in plainer words, and a trouble may need two lines.
       const line = scene.narration.tables.length > 0 || status.trouble ? '' : oneLine(state.lines, this.isWide ? 22 : this.radius < CRAMPED ? 11 : 17);
       const fill = status.trouble ? colours.palette.wrong : colours.roles.get(status.role) ?? colours.palette.roles.node;
@@ -111,7 +112,7 @@ export class Ring {
       element.style.setProperty('--on-fill', inkOn(fill));
       element.querySelector('path')?.setAttribute('d', badge ? BADGES[badge] : '');
       const inbox = state.inbox > 1 ? [html('em', {}, T.cluster.waiting(state.inbox))] : [];
-      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, role === target.name ? '' : role), html('span', {}, line), ...inbox] : []));
+      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, role === translated(target.name) ? '' : role), html('span', {}, line), ...inbox] : []));
     });
   }
 

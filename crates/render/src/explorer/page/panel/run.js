@@ -3,6 +3,7 @@ import { fill, h } from './dom.js';
 import { isHindsight } from '../run/causality.js';
 import { grouped, moment, span } from '../run/numbers.js';
 import { faultWords } from '../run/words.js';
+import { blameWords } from '../run/blame.js';
 import { NONE } from '../run/kinds.js';
 import { T } from '../text/strings.js';
 import { recognised, translated } from '../text/gettext.js';
@@ -64,7 +65,7 @@ function brokenFirst(properties) {
   return [...properties].sort((one, other) => rank(one) - rank(other));
 }
 
-function property(page, { name, claim, standing, status, at_ns: at, record, seen, untested }) {
+function property(page, { name, claim, standing, status, at_ns: at, record, seen, untested, weak_settings: blamed = [] }) {
   const broken = standing === 'broken';
   const row = broken ? page.model.violations.find((row) => page.model.run.head.names[page.model.run.name[row]] === name) ?? NONE : NONE;
   const word = untested ? T.untested : (T.standing[standing] ?? standing) + (at === undefined || at === null ? '' : ` · ${moment(at, 1e6)}`);
@@ -74,6 +75,7 @@ function property(page, { name, claim, standing, status, at_ns: at, record, seen
     h('div.muted.small', {}, marked(translated(claim))),
     untested && h('div.small', {}, marked(recognised('violations', untested))),
     seen && h('div.small', {}, T.seen(recognised('violations', seen))),
+    blamed.map((weak) => h('div.small', {}, marked(blameWords(weak)))),
     row !== NONE && h('button.linklike', { onclick: () => page.showViolation(row) }, isHindsight(page.model.run, row) ? T.showAll : T.showBreak));
 }
 

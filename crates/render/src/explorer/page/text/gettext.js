@@ -3,7 +3,7 @@
 
 /**
  * @typedef {[english: string, translation: string]} Entry Both may have the placeholders `{0}`, `{1}` and so on.
- * @typedef {'faults' | 'services' | 'violations' | `narration of ${string}` | 'studies' | 'grades' | 'lab'} Topic
+ * @typedef {'faults' | 'services' | 'violations' | 'cures' | `narration of ${string}` | 'studies' | 'grades' | 'lab'} Topic
  * @typedef {{ translations?: Map<string, string>, sentenceForms?: Partial<Record<Topic, Entry[]>>[] }} Catalogues
  */
 
