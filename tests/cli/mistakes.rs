@@ -53,6 +53,24 @@ fn files_that_are_no_scenarios() {
 }
 
 #[test]
+fn stories_that_cannot_be_told() {
+    let cases = after_head(&[
+        ("no step", "[story]\nstep = []"),
+        ("no caption", "[[story.step]]\nevent = \"replies\""),
+        ("two moments", "[[story.step]]\nsay = \"A\"\nevent = \"replies\"\nfault = \"ends\""),
+        ("unit", "[[story.step]]\nsay = \"A\"\nwhen = { p99 = \"> 200\" }"),
+        ("number", "[[story.step]]\nsay = \"A\"\nwhen = { queu = 1 }"),
+        ("no cure", "[story]\nstep = [{ say = \"A\" }]\ncured = [{ say = \"B\" }]"),
+        (
+            "unknown cure",
+            "[story]\ncure = \"slo\"\nstep = [{ say = \"A\" }]\n[variants]\nslow.network.latency = \"9ms\"",
+        ),
+        ("other faults", "[story]\ncure = \"luck\"\nstep = [{ say = \"A\" }]\n[variants]\nluck.seed = 2"),
+    ]);
+    snapshot!("stories_that_cannot_be_told", said(&cases));
+}
+
+#[test]
 fn unknown_names_come_with_the_nearest_known_one() {
     let mut cases = instead_of("echo", &[("pattern", "ecco"), ("pattern unlike any", "zzz")]);
     cases.extend(after_head(&[
