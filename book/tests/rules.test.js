@@ -1,6 +1,7 @@
 // The rules of the catalogue notice what they are meant to: each test spoils the real catalogue in one way.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { drawCharts } from '../generator/draw/charts.js';
 import { excerpt } from '../generator/figures/code.js';
 import { drawBlocks } from '../generator/figures/index.js';
 import { readCatalogue } from '../generator/pages.js';
@@ -35,6 +36,16 @@ test('a pattern, study, bug or symptom without a page is a gap', () => {
 test('a mistake in a figure has its line and a cure', () => {
   assert.throws(() => drawBlocks('page.md', '\n\n```figure\nshow = "pie"\n```'), /page\.md:3: there is no figure "pie": choose from/);
   assert.throws(() => fillInNumbers('{{joy of services/greedy_caller}}'), /"joy": choose from/);
+});
+
+test('the ticks of time are round, also in a run that ends at an odd time', () => {
+  const ticksUntil = (duration) => {
+    const [chart] = drawCharts('operations', [{ duration, ok: [1], failed: [0], faults: [] }]);
+    return Array.from(chart.matchAll(/class="faint middle">([^<]*)/g), ([, text]) => text.replace('\u00a0', ' ')).join(', ');
+  };
+  assert.equal(ticksUntil(18.83e9), '0, 5 s, 10 s, 15 s');
+  assert.equal(ticksUntil(700e6), '0, 200 ms, 400 ms, 600 ms');
+  assert.equal(ticksUntil(1500e9), '0, 5 min, 10 min, 15 min, 20 min, 25 min');
 });
 
 test('a slider needs a question, the still value, and values that the simulator takes', () => {

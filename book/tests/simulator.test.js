@@ -112,10 +112,33 @@ test('a slider runs the figure again, to the numbers of its command', async () =
   assert.match(await earlier.innerText(), /Before: lease 200ms.*✗/s);
   const command = await figure.locator('pre.changed').innerText();
   assert.equal(await now.locator('td').nth(1).innerText(), String(native(...command.trim().split(' ').slice(1), '--no-files').operations.ok));
-  assert.match(await figure.locator('.caption').innerText(), /^With the original settings: /);
+  assert.ok(await figure.locator('.caption').isHidden(), 'the caption is about other settings');
   await figure.getByRole('button', { name: 'Reset' }).click();
-  assert.doesNotMatch(await figure.locator('.caption').innerText(), /original settings/);
-  assert.ok(await now.isHidden());
+  assert.ok(await figure.locator('.caption').isVisible() && await now.isHidden());
+
+  await figure.getByRole('switch', { name: 'fencing' }).press('Space');
+  await now.filter({ hasText: 'fencing on' }).waitFor();
+  await figure.getByRole('switch', { name: 'fencing' }).press('Space');
+  assert.ok(await figure.locator('.caption').isVisible());
+});
+
+test('the answer to a prediction waits for the reader, except on paper and where no module loads', async () => {
+  const page = await open('catalogue/locks/index.html');
+  const figure = page.locator('figure:has(.live)').first();
+  const shown = () => Promise.all(['table', '.table-wrapper ~ p.still', '.caption'].map((part) => figure.locator(part).isVisible()));
+  const answer = figure.getByRole('button', { name: 'Show the answer' });
+  await answer.waitFor();
+  assert.deepEqual(await shown(), [false, false, false]);
+  await page.emulateMedia({ media: 'print' });
+  assert.deepEqual(await shown(), [true, true, true]);
+  await page.emulateMedia({ media: 'screen' });
+  await answer.click();
+  assert.deepEqual(await shown(), [true, true, true]);
+
+  await page.route('**/*.wasm.gz', (route) => route.abort());
+  await page.reload();
+  await figure.getByRole('switch').scrollIntoViewIfNeeded();
+  await figure.locator('table').waitFor();
 });
 
 /** Runs in the page: notes the changes of each run that a worker gets. Those with the change `held` never end. */

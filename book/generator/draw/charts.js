@@ -1,4 +1,5 @@
 // Charts of a run over time. The charts of one figure share their scale, so that a failure and its cure can be compared.
+import { Scale, ticks } from '../../../crates/render/src/explorer/page/view/scale.js';
 import { recognised, t, translated } from '../../web/shell/language.js';
 import { duration, groupBy, number, oneOf } from '../text.js';
 import { hinted, label, picture, tag, widthOf, xy } from './svg.js';
@@ -16,6 +17,8 @@ const RIGHT = WIDTH - 18;
 const TOP = 40;
 const BOTTOM = 150;
 const MOST_LANES = 9;
+/** The least distance between two ticks of time. */
+const TICK_ROOM = 48;
 
 /** @type {Record<string, Chart>} */
 const CHARTS = {
@@ -57,7 +60,9 @@ export function topOf(name, sketches) {
   if (name === 'roles') return 0;
   const chart = chartNamed(name);
   const highest = sketches.map(chart.series).flatMap((all) => (chart.stacked ? stack(all) : all.map(({ values }) => values)).flat());
-  return roundUp(Math.max(chart.isCount ? 2 : 0, ...highest.map((value) => value ?? 0)));
+  const most = Math.max(0, ...highest.map((value) => value ?? 0));
+  // The middle of the scale has a label too, and there is no half instance.
+  return roundUp(chart.isCount ? Math.max(2, most + (most % 2)) : most);
 }
 
 /** @param {string} name */
@@ -151,9 +156,13 @@ function drawLegend(all) {
 function drawTime(sketch, left, bottom) {
   /** @param {number} t */
   const xOf = (t) => left + ((RIGHT - left) * t) / sketch.duration;
-  const ticks = [0, 1, 2, 3, 4].map((quarter) => (quarter * sketch.duration) / 4);
-  const write = (/** @type {number} */ t) => (t > 0 && sketch.duration >= 480e9 ? `${number(t / 60e9)} min` : duration(t));
-  const parts = ticks.map((t) => label(xOf(t), bottom + 12, write(t), t === sketch.duration ? 'faint end' : 'faint middle'));
+  const inMinutes = sketch.duration >= 480e9;
+  const unit = inMinutes ? 60e9 : 1;
+  const parts = ticks(new Scale(0, sketch.duration / unit, left, RIGHT), TICK_ROOM).times.map((time) => {
+    const text = time > 0 && inMinutes ? `${number(time)} min` : duration(time);
+    const x = xOf(time * unit);
+    return tag('path', { d: `M${x.toFixed(1)} ${bottom}v4`, class: 'grid' }) + label(Math.min(x, WIDTH - widthOf(text) / 2), bottom + 12, text, 'faint middle');
+  });
   let free = 0;
   for (const { begin, end, text } of sketch.faults.slice(0, 30)) {
     const bar = tag('rect', { x: xOf(begin), y: TOP - 6, width: Math.max(2, xOf(end) - xOf(begin)), height: 4, class: 'fault' });

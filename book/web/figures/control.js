@@ -4,6 +4,7 @@
 // Their other values follow, since a click on a track may jump to any.
 import { t, translated } from '../shell/language.js';
 import { Refusal, Simulator } from '../simulator/client.js';
+import { hideAnswer, revealAnswer } from './answer.js';
 import { element } from './dom.js';
 
 /** @typedef {import('../../generator/figures/sliders.js').Slider} Slider */
@@ -27,16 +28,22 @@ function inWords(value) {
   return { '': t`none`, true: t`on`, false: t`off` }[value] ?? value;
 }
 
-/** @param {Slider} slider */
+/** A slider, or a switch for a setting that is true or false. @param {Slider} slider */
 function inputOf({ label, values, start }) {
-  const input = element('input', { type: 'range', min: '0', max: String(values.length - 1), defaultValue: String(start), ariaLabel: translated(label) });
+  const isSwitch = String(values.toSorted()) === 'false,true';
+  const input = element('input', isSwitch
+    ? { type: 'checkbox', role: 'switch', defaultChecked: values[start] === 'true' }
+    : { type: 'range', min: '0', max: String(values.length - 1), defaultValue: String(start) });
+  input.ariaLabel = translated(label);
   const value = element('b', { ariaHidden: 'true' });
+  const chosen = () => (isSwitch ? values.indexOf(String(input.checked)) : input.valueAsNumber);
   const showValue = () => {
-    value.textContent = inWords(values[input.valueAsNumber]);
-    input.ariaValueText = value.textContent;
+    value.textContent = inWords(values[chosen()]);
+    if (!isSwitch) input.ariaValueText = value.textContent;
   };
+  const restore = () => Object.assign(input, isSwitch ? { checked: input.defaultChecked } : { value: input.defaultValue });
   showValue();
-  return { input, showValue, field: element('label', {}, element('span', {}, translated(label)), value, input) };
+  return { input, chosen, showValue, restore, field: element('label', {}, element('span', {}, translated(label)), value, input) };
 }
 
 /** @template Result @param {HTMLElement} place @param {Slider[]} sliders @param {View<Result>} view */
@@ -48,12 +55,10 @@ export function control(place, sliders, view) {
   const problem = element('p', { className: 'problem', role: 'alert' });
   const spoken = element('p', { className: 'spoken', role: 'status' });
   const command = element('code', { className: 'language-plaintext hljs' });
-  const actions = element('div', { className: 'actions' }, reset, view.link ? link : '');
+  const actions = element('div', { className: 'actions' }, hideAnswer(figure), reset, view.link ? link : '');
   place.append(...inputs.map(({ field }) => field), actions, problem, spoken);
   figure.querySelector(':scope > pre')?.classList.add('still');
   figure.querySelector(':scope > pre')?.after(element('pre', { className: 'changed' }, command));
-  // The caption is about the still figure, and may be false for the reader's run.
-  figure.querySelector('.caption p')?.prepend(element('strong', { className: 'changed' }, t`With the original settings:`, ' '));
 
   /** A choice has the place of each slider. */
   const start = sliders.map((slider) => slider.start);
@@ -77,6 +82,7 @@ export function control(place, sliders, view) {
     if (view.link) link.href = view.link(changesOf(wanted)).href;
     const result = results.get(String(wanted));
     const isBehind = String(wanted) !== String(shown);
+    figure.classList.toggle('is-moved', String(wanted) !== String(start));
     figure.ariaBusy = String(isBehind && !result);
     problem.textContent = isBehind && result instanceof Refusal ? t`No result for ${nameOf(wanted)}: ${result.message} (${result.help}).` : '';
     if (!isBehind || !result || result instanceof Refusal) return;
@@ -107,6 +113,8 @@ export function control(place, sliders, view) {
     working.add(simulator);
     const result = await view.compute(changesOf(choice), simulator).catch((error) => (error instanceof Refusal ? error : new Refusal('crash', String(error))));
     working.delete(simulator);
+    // Without the simulator there is nothing to try.
+    if (result instanceof Refusal && result.kind === 'unavailable') revealAnswer(figure);
     // Both workers may have made this run, and only one may have been too slow.
     if (!(result instanceof Refusal && isKnown(choice))) results.set(String(choice), result);
     show();
@@ -119,7 +127,8 @@ export function control(place, sliders, view) {
   }
 
   function onChange() {
-    wanted = inputs.map(({ input }) => input.valueAsNumber);
+    wanted = inputs.map(({ chosen }) => chosen());
+    revealAnswer(figure);
     // What could not be loaded, or took too long, may work now.
     for (const choice of [start, wanted]) if (results.get(String(choice)) instanceof Refusal) results.delete(String(choice));
     for (const { showValue } of inputs) showValue();
@@ -138,7 +147,7 @@ export function control(place, sliders, view) {
     input.addEventListener('input', onChange);
   });
   reset.addEventListener('click', () => {
-    for (const { input } of inputs) input.value = input.defaultValue;
+    for (const { restore } of inputs) restore();
     shown = start;
     onChange();
     inputs[0].input.focus();

@@ -71,7 +71,8 @@ export function runsView(figure, live) {
     },
 
     link(changes) {
-      const fields = [['scenario', scenario], ...(variant ? [['variant', variant]] : []), ...[...set, ...changes].map((change) => ['set', change])];
+      // The scenario comes last, so that a link that is cut short cannot open it with fewer settings.
+      const fields = [...(variant ? [['variant', variant]] : []), ...[...set, ...changes].map((change) => ['set', change]), ['scenario', scenario]];
       return addressOf(`../${edition()}playground.html#${new URLSearchParams(fields)}`);
     },
   };
