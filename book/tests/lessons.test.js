@@ -111,10 +111,15 @@ test('a bad answer gets a finding with its line', async (t) => {
 test('a scenario plays and the quiz answers, on a phone', async (t) => {
   const page = await newPage(t, 390);
   await visit(page, 'warm-up');
-  await page.getByText('Run a scenario', { exact: true }).click();
+  assert.deepEqual((await page.locator('main h2').allInnerTexts()).slice(0, 2), ['Between computers', 'Try it here, in JavaScript']);
+  await check(page);
+  await click(page, 'Watch this run');
+  await page.locator('.lab-stage .cv-play:focus').waitFor();
+  const { y, height } = await page.locator('.lab-stage').boundingBox();
+  assert.ok(y >= 0 && y + height <= page.viewportSize().height, `the run plays from ${y} to ${y + height}`);
   await page.getByLabel('Version').selectOption('naive');
   await click(page, 'Run');
-  assert.match(await page.locator('.lab-run > pre').innerText(), /BROKEN +every-board-gets-every-headline/);
+  await page.locator('.lab-run > pre', { hasText: /fail +naive[^]*BROKEN +every-board-gets-every-headline/ }).waitFor();
   await page.locator('.lab-stage .cv').waitFor();
 
   const question = page.locator('.lab-quiz form').first();

@@ -20,12 +20,21 @@ function reached(place) {
   }).then((observer) => observer.disconnect());
 }
 
-/** @param {string} name @param {Element} heading That of the exercise. */
+/** Keeps in its place what a reader further down is looking at. @param {Element} place @param {Element} part */
+function insertBefore(place, part) {
+  const { top } = place.getBoundingClientRect();
+  place.before(part);
+  if (top < innerHeight / 4) scrollBy(0, place.getBoundingClientRect().top - top);
+}
+
+/** The editor follows the first section, which tells the story. @param {string} name @param {Element} heading That of the exercise. */
 async function addLesson(name, heading) {
-  await reached(heading);
+  const afterStory = main.querySelectorAll(':scope > h2')[1];
+  await reached(afterStory);
   const { open } = await import('./lesson/page.js');
   const { exercise, quiz } = await open(name);
-  main.insertBefore(exercise, endOf(heading));
+  main.insertBefore(element('p', { className: 'lab-pointer' }, element('a', { href: `#${exercise.id}` }, t`Or write it in JavaScript, in the editor above.`)), endOf(heading));
+  insertBefore(afterStory, exercise);
   const quizHeading = main.querySelector('#quiz');
   if (quiz && quizHeading) main.insertBefore(quiz, endOf(quizHeading));
   else if (quiz) main.querySelector('#next')?.before(element('h2', { id: 'quiz' }, t`Quiz`), quiz);

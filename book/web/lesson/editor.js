@@ -42,7 +42,7 @@ export class Editor {
         lineNumbers(), history(), highlightSpecialChars(), EditorView.lineWrapping, indentOnInput(), bracketMatching(),
         StreamLanguage.define(javascript), syntaxHighlighting(COLOURS), BLAMED,
         keymap.of([{ key: 'Mod-Enter', run: check }, indentWithTab, ...defaultKeymap, ...historyKeymap]),
-        EditorView.contentAttributes.of({ 'aria-label': t`${file}. To leave the editor, press Escape and then Tab.` }),
+        EditorView.contentAttributes.of({ 'aria-label': t`${file}. To leave the editor, press Escape and then Tab.`, tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged }) => docChanged && onChange(this.text)),
       ],
     });

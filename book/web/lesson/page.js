@@ -23,8 +23,8 @@ export async function open(name) {
   /** @type {Checks} */
   const checks = new Checks(lab, lesson, files, (scene) => scenarios.watch(scene));
   const exercise = element('section', { id: 'in-the-browser' },
-    element('h3', {}, t`Or here, in JavaScript`),
-    element('p', {}, lesson.exercises.length > 1 ? PARTS : OWN),
+    element('h2', {}, t`Try it here, in JavaScript`),
+    element('p', {}, lesson.exercises.length > 1 ? PARTS : OWN, ' ', t`Press Check to see what fails first. The rest of this page explains why.`),
     element('div', { className: 'lab lab-exercise' }, files.element, checks.element, scenarios.element));
   const quiz = lesson.questions.length > 0 ? quizOf(lab, lesson.questions) : null;
   // The book turns its pages with the arrow keys, and has other keys for its search and its help.

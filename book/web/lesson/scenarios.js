@@ -37,7 +37,8 @@ export class Scenarios {
     this.#seed.value = String(seed ?? '');
     this.element.open = true;
     await this.#run();
-    this.element.scrollIntoView({ block: 'center' });
+    this.#output.scrollIntoView();
+    this.#view?.controls.play.focus({ preventScroll: true });
   }
 
   async #run() {
