@@ -1,4 +1,4 @@
-// The landing page and the playground in a real browser. They need only the module `consensus`, which may be unoptimised.
+// The landing page and the playground in a real browser. They need the modules `consensus` and `services`, which may be unoptimised.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import { chromium } from 'playwright-core';
 import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
+import { BadLink, readLink, writeLink } from '../web/playground/link.js';
 
 let browser;
 let server;
@@ -69,6 +70,8 @@ test('by keyboard: crash the leader, cut off the next, step back, plant a bug, f
   await ran(page, /bug += "forget-vote"/);
   await page.getByRole('button', { name: 'Find a failure' }).press('Enter');
   await notice(page, /Seed \d+ violates election-safety.*Shrinking left/);
+  const [, seed] = /^seed *= (\d+)/m.exec(await ran(page));
+  assert.match(await page.locator('.notice').innerText(), new RegExp(`(Seed|the seed, to) ${seed}\\b`));
   await page.locator('.cv-sentence', { hasText: 'election-safety is violated' }).waitFor();
 
   await page.getByRole('button', { name: 'Share' }).press('Enter');
@@ -104,8 +107,30 @@ test('on a phone: a click and a drag on the landing page lead into the playgroun
   await page.reload();
   assert.equal(await ran(page), text);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+  const play = await page.getByRole('button', { name: 'Play' }).boundingBox();
+  assert.ok(play.y + play.height <= page.viewportSize().height, 'Play is in sight');
   await page.getByRole('button', { name: 'Messages' }).click();
   await page.frameLocator('iframe').locator('.diagram canvas').first().waitFor();
+});
+
+test('the landing page splits the network by keyboard', async (t) => {
+  const page = await open(t, 'index.html');
+  await page.locator('[data-role="leader"]').press('Enter');
+  await page.locator('[data-role="down"]').waitFor();
+  await page.evaluate(() => window.hero.view.seek(2e9));
+  await page.getByRole('button', { name: 'Cut off the leader' }).press('Enter');
+  await page.locator('.cv-faults', { hasText: 'partition' }).waitFor();
+  await page.locator('#heal:focus').waitFor();
+});
+
+test('the messages can be drawn while their tab is hidden', async (t) => {
+  const page = await open(t, 'playground.html');
+  await ran(page);
+  await page.getByRole('button', { name: 'Messages' }).click();
+  await page.frameLocator('iframe').locator('.overview canvas').waitFor();
+  await page.getByRole('button', { name: 'Cluster' }).click();
+  await page.waitForFunction(() => window.frames[0].document.querySelector('.diagram canvas').width === 0);
+  assert.deepEqual(troubles, []);
 });
 
 test('the editor completes a key, shows a mistake below its line, and undoes', async (t) => {
@@ -143,6 +168,41 @@ test('a link is a stranger\'s input', async (t) => {
   assert.equal(await page.evaluate(() => localStorage.getItem('faultlab-playground')), null, 'links do not replace the reader\'s own text');
 });
 
+test('a link that is cut anywhere is damaged', async () => {
+  const whole = await writeLink({ text: SHORT, version: '0.4.0', digest: 'ab'.repeat(16), at: 5e8 });
+  assert.equal((await readLink(whole)).text, SHORT);
+  for (let length = 1; length < whole.length; length++) await assert.rejects(readLink(whole.slice(0, length)), BadLink, whole.slice(0, length));
+});
+
+test('a link that cannot be opened shows no other run', async (t) => {
+  const page = await open(t, 'playground.html#version=0.4.0&digest=ba4c');
+  await notice(page, 'cut short');
+  await page.locator('.verdict', { hasText: 'Not run' }).waitFor();
+  await page.evaluate(() => { location.hash = 'scenario=raft/nope'; });
+  await notice(page, 'There is no scenario "raft/nope"');
+  assert.equal(await page.locator('.cv').count(), 0);
+  await page.getByRole('button', { name: 'Go on without the link' }).click();
+  assert.match(await ran(page), /Five Raft servers/);
+});
+
+test('a scenario with a story leads to it', async (t) => {
+  const page = await open(t, 'playground.html#scenario=lock/stories/two_holders');
+  await page.getByRole('button', { name: 'Story', exact: true }).click();
+  await page.waitForURL(/story\.html#scenario=lock\/stories\/two_holders$/);
+});
+
+test('a search that finds nothing in an architecture leads to its ranked failures', async (t) => {
+  const shop = 'title = "Shop"\npattern = "services"\nduration = "20ms"\n[config.services]\nshop.time = "1ms"\n';
+  // With a fast clock the search ends after its first seeds.
+  const prepare = (fresh) => fresh.addInitScript(() => { performance.now = () => 1000 * (Date.now() - performance.timeOrigin); });
+  const page = await open(t, `playground.html#${linkTo(shop)}`, { prepare });
+  await ran(page);
+  await page.getByRole('button', { name: 'Find a failure' }).click();
+  await notice(page, /No failure in .* does not rank single failures/);
+  await page.getByRole('button', { name: 'Rank single failures' }).click();
+  await page.waitForURL(`${server.url}architecture.html#${linkTo(shop)}`);
+});
+
 const RELEASED = JSON.parse(read('tests/cli/stored/0.4.0/browser.json'));
 
 test('links of version 0.4.0 repeat their runs', async (t) => {
@@ -178,6 +238,7 @@ test('the Chinese playground speaks Chinese, and its link to English keeps the r
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   assert.deepEqual(catalogues.splice(0).sort(), ['explorer', 'patterns/raft', 'playground', 'scenarios/raft']);
 
+  await page.locator('.more').click();
   await page.getByRole('link', { name: 'English' }).click();
   await page.locator('.verdict', { hasText: 'guarantees hold' }).waitFor();
   assert.equal(await ran(page), text);

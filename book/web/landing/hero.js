@@ -32,6 +32,10 @@ export class Hero {
     this.view.seek(RUNNING);
     if (!prefersStill()) this.view.play();
     part('heal').addEventListener('click', () => this.gesture(() => act(this.view, this.text, 'heal', 0)));
+    part('split').addEventListener('click', () => this.gesture(() => {
+      const leader = leaderOf(this.view);
+      return leader === undefined ? { refused: 'nothing' } : partition(this.view, this.text, [leader]);
+    }));
     /** Runs follow one another. @type {Promise<void>} */
     this.running = this.run(START);
   }
@@ -75,13 +79,24 @@ export class Hero {
     const { view } = this;
     const prompt = this.prompt();
     if (part('prompt').textContent !== prompt) part('prompt').textContent = prompt;
-    part('heal').hidden = view.scene.faults(view.time).length === 0;
+    this.updateButtons();
     view.element.classList.toggle('invites', prompt === WORDS.landing.crash);
     // The servers never stop: at the end of the run it begins again.
     if (view.time >= view.player.end && !prefersStill() && view.element.matches(':not(:has(input:focus))')) {
       view.seek(RUNNING);
       view.play();
     }
+  }
+
+  /** The buttons do by keyboard what a drag does. One that goes leaves the focus to the other. */
+  updateButtons() {
+    const { scene, time } = this.view;
+    const faults = scene.faults(time);
+    const buttons = [part('split'), part('heal')];
+    const focused = buttons.find((button) => button === document.activeElement);
+    part('heal').hidden = faults.length === 0;
+    part('split').hidden = this.text === START || scene.islands(faults).length > 1 || leaderOf(this.view) === undefined;
+    if (focused?.hidden) buttons.find((button) => !button.hidden)?.focus({ preventScroll: true });
   }
 
   /** What to try next, or what to look for. */

@@ -18,7 +18,7 @@ export class Actions {
     this.act = act;
     this.choice = html('select', { class: 'button', 'aria-label': words.node });
     this.choice.addEventListener('change', () => this.update());
-    this.buttons = KEYS.map(([action, key]) => button(words[action], { class: 'button', title: words.key(key), 'aria-keyshortcuts': key }, () => act(action, this.chosen(action))));
+    this.buttons = KEYS.map(([action, key]) => button(words[action], { class: 'button', 'data-action': action, title: words.key(key), 'aria-keyshortcuts': key }, () => act(action, this.chosen(action))));
     this.element = html('div', { class: 'actions', role: 'group', 'aria-label': words.label }, this.choice, ...this.buttons, html('span', {}, words.hint));
     this.menu = html('div', { class: 'node-menu', popover: 'manual' });
     this.element.append(this.menu);

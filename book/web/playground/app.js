@@ -14,7 +14,7 @@ import { listenToDrags } from './knife.js';
 import { Layout } from './layout.js';
 import { Menus } from './menus.js';
 import { Notices } from './notices.js';
-import { openLink, share } from './share.js';
+import { openIn, openLink, share } from './share.js';
 import { RUNNING, START } from './start.js';
 import { WORDS } from './strings.js';
 import { details, headline } from './verdict.js';
@@ -43,6 +43,8 @@ export class Playground extends EventTarget {
     this.actions = null;
     /** @type {Result | null} */
     this.result = null;
+    /** The last link that named a scenario without changing it. @type {{text: string, fragment: string} | null} */
+    this.linked = null;
     /** @type {Mistake[]} */
     this.mistakes = [];
     /** @type {Promise<void>} */
@@ -86,6 +88,7 @@ export class Playground extends EventTarget {
   addScenarioTools() {
     const { layout, menus } = this;
     layout.tools.append(menus.scenarios, menus.variants, menus.bugs, new Finder(this).button, askButton(this));
+    layout.story.addEventListener('click', () => openIn(this, 'story.html', this.editor.text));
     layout.links.append(button(WORDS.share.button, { class: 'button' }, () => this.attempt(() => share(this))));
     layout.fileTools.prepend(acceptFiles(this));
     layout.fileTools.append(button(WORDS.reset, { class: 'button quiet', title: WORDS.resetLong }, () => this.open(START, { at: RUNNING, play: true })));
@@ -196,10 +199,9 @@ export class Playground extends EventTarget {
     this.editor.mark([]);
     layout.judge(tone, text);
     const title = translated(loaded.title);
-    layout.title.textContent = title;
-    layout.title.title = title;
-    document.title = WORDS.title(title);
-    layout.details.replaceChildren(...details(summary, { about: translated(loaded.about), card }, (time) => {
+    layout.name(title);
+    layout.story.hidden = !model?.head.summary.story;
+    layout.details.replaceChildren(...details(model?.head.summary ?? summary, { about: translated(loaded.about), card }, (time) => {
       layout.show('cluster');
       const row = model?.violations.find((one) => model.run.time[one] === time);
       if (row === undefined) this.view?.seek(time);
@@ -220,9 +222,7 @@ export class Playground extends EventTarget {
     this.mistakes = refusal.mistakes ?? [];
     const [first] = this.mistakes;
     this.editor.mark(this.mistakes);
-    this.view?.pause();
-    this.layout.cluster.classList.add('is-stale');
-    this.layout.details.replaceChildren();
+    this.markStale();
     this.layout.judge(first ? 'wrong' : 'doubt', first ? WORDS.verdict.mistake(first.line, first.message) : WORDS.verdict.notRun);
     const longer = () => {
       this.notices.show('plain', WORDS.verdict.running, [WORDS.stop, () => this.simulator.stop()]);
@@ -231,6 +231,23 @@ export class Playground extends EventTarget {
     };
     if (refusal.kind === 'timeout') this.notices.refuse(refusal, [WORDS.verdict.longer, longer]);
     else if (!first || !this.view) this.notices.refuse(refusal);
+  }
+
+  /** After a link that cannot be opened, no other run may pass for the link's. */
+  showNoRun() {
+    this.abort.abort();
+    this.result = null;
+    this.markStale();
+    this.layout.messages.replaceChildren();
+    this.layout.name(WORDS.link.notOpened);
+    this.layout.judge('doubt', WORDS.verdict.notRun);
+  }
+
+  markStale() {
+    this.view?.pause();
+    this.layout.cluster.classList.add('is-stale');
+    this.layout.details.replaceChildren();
+    this.layout.story.hidden = true;
   }
 
   /** @param {number} at */

@@ -71,7 +71,7 @@ export class Editor {
         lineNumbers(), history(), highlightSpecialChars(), EditorView.lineWrapping, EditorState.tabSize.of(4),
         StreamLanguage.define(toml), syntaxHighlighting(COLOURS), autocompletion({ override: [source], icons: false }), NOTES.field, FRESH.field,
         keymap.of([{ key: 'Tab', run: acceptCompletion }, ...defaultKeymap, ...historyKeymap, ...lintKeymap]),
-        EditorView.contentAttributes.of({ 'aria-label': WORDS.editor }),
+        EditorView.contentAttributes.of({ 'aria-label': WORDS.editor, tabindex: '0' }),
         // A dropped file belongs to the page, which imports it.
         EditorView.domEventHandlers({ drop: (event) => (event.dataTransfer?.files.length ?? 0) > 0 }),
         EditorView.updateListener.of(({ docChanged, transactions }) => docChanged && onChange(transactions.some((one) => one.isUserEvent('input') || one.isUserEvent('delete')))),

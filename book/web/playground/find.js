@@ -2,6 +2,7 @@
 import { button } from '../shell/explorer.js';
 import { Simulator } from '../simulator/client.js';
 import { withoutLastingFaults } from './edits.js';
+import { openIn } from './share.js';
 import { WORDS } from './strings.js';
 
 const SEEDS = 2000;
@@ -59,7 +60,12 @@ export class Finder {
     const words = WORDS.find;
     const { failure, swept, tried, unknown } = await this.sweep(text, from);
     if (!failure) {
-      notices.show(unknown > 0 ? 'doubt' : 'good', words.none(tried, unknown), [words.more, () => this.start(tried)]);
+      const none = words.none(tried, unknown);
+      /** @type {[string, () => void]} */
+      const more = [words.more, () => this.start(tried)];
+      const { pattern } = await simulator.load({ text });
+      if (pattern === 'services') notices.show('doubt', `${none} ${words.unranked}`, [words.rank, () => openIn(app, 'architecture.html', text)], more);
+      else notices.show(unknown > 0 ? 'doubt' : 'good', none, more);
       return;
     }
     const { seed, property } = failure;
@@ -68,7 +74,13 @@ export class Finder {
       property, seconds: SHRINK_SECONDS, onProgress: ({ faults }) => notices.say(words.shrinking(seed, property, faults)),
     });
     const { before, after, finished } = shrunk.summary ?? {};
-    const news = [words.found(seed, property, swept !== text), before && after && words.shrunk(before.faults, after.faults), finished === false && words.unfinished].filter(Boolean).join(' ');
+    const { seed: shrunkSeed } = await simulator.load({ text: shrunk.text });
+    const news = [
+      words.found(seed, property, swept !== text),
+      before && after && words.shrunk(before.faults, after.faults),
+      shrunkSeed !== seed && words.reseeded(shrunkSeed),
+      finished === false && words.unfinished,
+    ].filter(Boolean).join(' ');
     const open = async () => {
       await app.open(shrunk.text, { at: Infinity });
       notices.show('wrong', news, [WORDS.undo, () => app.undo()]);

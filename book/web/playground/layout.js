@@ -30,13 +30,16 @@ export class Layout {
     this.editor = html('div', { class: 'editor' });
     this.title = html('h1');
     this.verdict = html('button', { class: 'verdict', 'data-verdict': 'plain', 'aria-live': 'polite' }, WORDS.verdict.loading);
+    this.story = html('button', { class: 'button', title: WORDS.storyLong, hidden: '' }, WORDS.story);
+    // A phone shows the tools that are needed less often only on request.
+    const more = button(WORDS.more, { class: 'button more', 'aria-expanded': 'false' }, () => set(more, { 'aria-expanded': String(root.classList.toggle('shows-all')) }));
     this.cluster = html('div', { class: 'pane', 'data-pane': 'cluster' });
     this.messages = html('div', { class: 'pane', 'data-pane': 'messages' });
     this.details = html('div', { class: 'pane', 'data-pane': 'verdict' });
-    this.head = html('div', { class: 'head' }, html('div', { class: 'result' }, this.title, this.verdict, html('div', { class: 'tabs', role: 'group', 'aria-label': WORDS.tabs.label }, ...this.tabs)));
+    this.head = html('div', { class: 'head' }, html('div', { class: 'result' }, this.title, this.verdict, this.story, html('div', { class: 'tabs', role: 'group', 'aria-label': WORDS.tabs.label }, ...this.tabs)));
     root.dataset.tab = this.tab;
     root.replaceChildren(
-      html('header', {}, html('a', { class: 'brand', href: 'index.html' }, WORDS.brand), this.tools, this.links),
+      html('header', {}, html('a', { class: 'brand', href: 'index.html' }, WORDS.brand), more, this.tools, this.links),
       this.head, this.cluster, this.messages, this.details,
       html('section', { class: 'source', 'aria-label': WORDS.editor }, this.fileTools, this.editor));
   }
@@ -47,6 +50,12 @@ export class Layout {
     this.root.dataset.tab = tab;
     this.tabs.forEach((one, place) => set(one, { 'aria-pressed': String(TABS[place] === tab) }));
     this.switched();
+  }
+
+  /** @param {string} title */
+  name(title) {
+    set(this.title, { title }).textContent = title;
+    document.title = WORDS.title(title);
   }
 
   /** @param {import('./notices.js').Tone} tone @param {string} text */

@@ -25,11 +25,12 @@ export async function writeLink({ text, version, digest, at }) {
   return new URLSearchParams({ version, ...(digest && { digest }), at: String(Math.round(at) / 1e9), toml }).toString();
 }
 
-/** @param {string} fragment Without the `#`. @returns {Promise<Link | null>} `null` if it names no scenario. */
+/** @param {string} fragment Without the `#`. @returns {Promise<Link | null>} `null` if it is empty. */
 export async function readLink(fragment) {
   const given = new URLSearchParams(fragment);
   const [toml, scenario, seed] = ['toml', 'scenario', 'seed'].map((key) => given.get(key) ?? undefined);
-  if (toml === undefined && scenario === undefined) return null;
+  if (fragment === '') return null;
+  if (toml === undefined && scenario === undefined) throw new BadLink('damaged');
   if (scenario !== undefined && !/^[\w-]+(\/[\w-]+)+$/.test(scenario)) throw new BadLink('damaged');
   if (seed !== undefined && !/^\d{1,15}$/.test(seed)) throw new BadLink('damaged');
   const at = Number.parseFloat(given.get('at') ?? '');

@@ -29,15 +29,29 @@ export async function share(app) {
   ).addEventListener('close', () => URL.revokeObjectURL(file));
 }
 
-/** Opens what the address names. Returns whether it names a scenario that could be opened. @param {Playground} app */
+/** Goes to another page that takes the same links. @param {Playground} app @param {string} page @param {string} text The scenario. */
+export async function openIn(app, page, text) {
+  try {
+    const fragment = app.linked?.text === text ? app.linked.fragment : await writeLink({ text, digest: '', version: (await site()).version, at: 0 });
+    location.assign(`${page}#${fragment}`);
+  } catch (error) {
+    if (error instanceof BadLink) app.notices.show('doubt', WORDS.share.large);
+    else app.notices.refuse(error);
+  }
+}
+
+/** Opens what the address names, or says why it cannot. Returns whether the address has a link. @param {Playground} app */
 export async function openLink(app) {
   try {
-    const link = await readLink(location.hash.slice(1));
+    if (location.href.endsWith('#')) throw new BadLink('damaged');
+    const fragment = location.hash.slice(1);
+    const link = await readLink(fragment);
     if (!link) return false;
     const { variant, set, seed, digest, version, at } = link;
     const given = link.text ?? await scenarioText(link.scenario ?? '');
     const isChanged = variant || set.length > 0 || seed !== undefined || link.class;
     const text = isChanged ? (await app.simulator.load({ text: given, variant, set, seed, class: link.class })).text : given;
+    app.linked = isChanged ? null : { text, fragment };
     await app.open(text, { at, fromLink: true });
     const ours = (await site()).version;
     const ran = app.result?.text === app.editor.text ? app.result.summary.digest : '';
@@ -46,10 +60,16 @@ export async function openLink(app) {
     // Why a run was refused must stay to be read.
     if (!app.notices.element.hidden) news.push(app.notices.text.textContent ?? '');
     if (news.length > 0 && (ran || news.length > 1 || app.notices.element.hidden)) app.notices.show(digest && ran && isSame ? 'good' : 'doubt', news.join(' '));
-    return true;
   } catch (error) {
-    if (error instanceof BadLink) app.notices.show('wrong', WORDS.link[error.reason]);
-    else app.notices.refuse(error);
-    return false;
+    app.showNoRun();
+    /** @type {[string, () => void]} */
+    const goOn = [WORDS.link.without, () => {
+      history.replaceState(null, '', location.pathname + location.search);
+      app.notices.clear();
+      app.start();
+    }];
+    if (error instanceof BadLink) app.notices.show('wrong', WORDS.link[error.reason], goOn);
+    else app.notices.refuse(error, goOn);
   }
+  return true;
 }

@@ -17,6 +17,9 @@ export const WORDS = {
   reset: t`Reset`,
   resetLong: t`Go back to the five Raft servers`,
   stop: t`Stop`,
+  more: t`More`,
+  story: t`Story`,
+  storyLong: t`See this failure step by step`,
   tabs: { label: t`View`, challenge: t`Challenge`, scenario: t`Scenario`, cluster: t`Cluster`, messages: t`Messages`, verdict: t`Verdict` },
   notSaved: t`This browser does not keep your edits. Use Share to save them.`,
 
@@ -78,10 +81,13 @@ export const WORDS = {
     found: (/** @type {number} */ seed, /** @type {string} */ property, /** @type {boolean} */ healed) => (
       healed ? t`Seed ${seed} violates ${property} if the faults that never end are left out.` : t`Seed ${seed} violates ${property}.`),
     shrunk: (/** @type {number} */ before, /** @type {number} */ after) => t`Shrinking left ${after} of ${faultCount(before)}.`,
+    reseeded: (/** @type {number} */ seed) => t`It also changed the seed, to ${seed}.`,
     unfinished: t`\`faultlab shrink\` may make it smaller.`,
     none: (/** @type {number} */ seeds, /** @type {number} */ unknown) => (unknown > 0
       ? t`No failure in ${seedCount(seeds)}, of which ${unknown} could not be decided. A rarer one may still exist.`
       : t`No failure in ${seedCount(seeds)}. A rarer one may still exist.`),
+    unranked: t`This search looks only for violated guarantees. It does not rank single failures, so losing one service may still take down all others.`,
+    rank: t`Rank single failures`,
     more: t`Try more seeds`,
     changed: t`The file has changed since the search began.`,
     open: t`Open the failure`,
@@ -104,6 +110,8 @@ export const WORDS = {
   link: {
     damaged: t`This link is damaged, or was cut short. Ask for it again.`,
     large: t`This link unpacks to more than 256 KiB, so it was not opened.`,
+    notOpened: t`The link was not opened`,
+    without: t`Go on without the link`,
     same: t`This run has the digest that the link names: it is the same run.`,
     differs: t`This run has another digest than the link names, so it may not be the same run.`,
     version: (/** @type {string} */ theirs, /** @type {string} */ ours) => t`The link was made with Faultlab ${theirs}, and this is ${ours}.`,

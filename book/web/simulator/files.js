@@ -10,15 +10,17 @@ export function addressOf(path) {
   return new URL(path, import.meta.url);
 }
 
-/** @template T @param {string} path @param {(response: Response) => Promise<T>} read @returns {Promise<T>} */
-function get(path, read) {
+/** @template T @param {string} path @param {(response: Response) => Promise<T>} read @param {Refusal} [missing] What it means if there is no such file. @returns {Promise<T>} */
+function get(path, read, missing) {
   const load = async () => {
     try {
       const response = await fetch(addressOf(path));
+      if (response.status === 404 && missing) throw missing;
       if (!response.ok) throw new Error(`status ${response.status}`);
       return await read(response);
     } catch (error) {
       fetched.delete(path);
+      if (error === missing) throw error;
       throw new Refusal('unavailable', t`${path} cannot be loaded (${error instanceof Error ? error.message : error})`, t`reload the page`);
     }
   };
@@ -48,8 +50,9 @@ export function storyPages() {
 
 /** @param {string} name Such as `raft/leader_isolated`. It may come from a link. */
 export async function scenarioText(name) {
-  if (!/^\w+(\/\w+)+$/.test(name)) throw new Refusal('input', t`there is no scenario "${name.slice(0, 80)}"`, t`choose one from the list`);
-  return get(`scenarios/${name}.toml`, (response) => response.text());
+  const missing = new Refusal('input', t`there is no scenario "${name.slice(0, 80)}"`, t`the playground lists all under Scenarios`);
+  if (!/^\w+(\/\w+)+$/.test(name)) throw missing;
+  return get(`scenarios/${name}.toml`, (response) => response.text(), missing);
 }
 
 /** A module, ready to be started. @param {string} name */
