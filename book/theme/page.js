@@ -127,6 +127,25 @@
     }
   }
 
+  /** mdBook's switch for the contents is a label, which neither a keyboard nor a screen reader can use. @param {HTMLElement} toggle */
+  function makeButton(toggle) {
+    Object.assign(toggle, { role: 'button', tabIndex: 0 });
+    toggle.addEventListener('keydown', (event) => {
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+      event.preventDefault();
+      toggle.click();
+    });
+  }
+
+  /** A box that scrolls sideways takes the focus, and the arrow keys then scroll it instead of turning the page. @param {HTMLElement} box */
+  function scrollByKeyboard(box) {
+    new ResizeObserver(() => {
+      if (box.scrollWidth > box.clientWidth) box.tabIndex = 0;
+      else box.removeAttribute('tabindex');
+    }).observe(box);
+    box.addEventListener('keydown', (event) => event.key.startsWith('Arrow') && event.target === box && event.stopPropagation());
+  }
+
   /** Loads the scripts of live figures, stories and lessons. A page that was opened from a disk cannot, and stays as it is. */
   function addSimulator() {
     const root = /** @type {HTMLScriptElement} */ (document.currentScript).src.replace(/theme\/[^/]*$/, '');
@@ -140,6 +159,8 @@
 
   all('.tabs').forEach(addTabs);
   /** @type {HTMLTableElement[]} */ (all('main table')).forEach(prepareTable);
+  all('#mdbook-sidebar-toggle').forEach(makeButton);
+  all('main :is(pre > code, .table-wrapper)').forEach(scrollByKeyboard);
   all('.filters').forEach(addFilters);
   all('.map').forEach(addHighlights);
   all('.path').forEach(addProgress);
