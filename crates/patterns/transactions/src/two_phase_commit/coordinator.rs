@@ -107,7 +107,7 @@ impl Coordinator {
         self.active.get(txn)?.client
     }
 
-    /// All older transactions are over everywhere.
+    /// All older transactions are aborted, or committed everywhere.
     pub fn mark(&self) -> Txn {
         self.active.iter().next().map_or(self.next, |(txn, _)| txn)
     }

@@ -24,7 +24,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(config.phases == Phases::Two, &["phases"])
             .gives_up(
                 &["nobody-stays-blocked"],
-                "participants in doubt wait for as long as they cannot reach their coordinator",
+                "participants in doubt wait for as long as they cannot reach their coordinator. Another participant can end that only while it remembers the outcome, and it soon forgets an abort",
             )
             .cure("let them reach their coordinator again; phases = \"three\" gives up atomicity in its place")
             .only_with(Hazard::LastingFault),
