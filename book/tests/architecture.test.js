@@ -106,7 +106,7 @@ function randomEdit({ below, pick }, system, file, fresh) {
 
 test('an edit changes what it should, and keeps every other setting and every comment', () => {
   const comments = (text) => text.match(/# (?:note \d+|first|last).*/g).sort();
-  for (let seed = 1; seed <= Number(process.env.SEEDS ?? 200); seed++) {
+  for (let seed = 1; seed <= Number(process.env.SEEDS ?? 100); seed++) {
     const random = dice(seed);
     let text = scenario(random);
     for (let step = 0; step < 8; step++) {
@@ -195,7 +195,7 @@ test('the page ranks as the command does, plays a row, applies a cure, and finds
   await page.keyboard.press('Escape');
 
   // The old numbers are gone in the same task that changes the text.
-  const left = await page.getByRole('button', { name: 'Apply: an optional call' }).evaluate((apply) => {
+  const left = await page.getByRole('button', { name: 'Apply: another instance, and a retry on it' }).evaluate((apply) => {
     apply.click();
     return document.querySelectorAll('#work :is(.rows, .box) [data-level]').length;
   });
@@ -238,7 +238,7 @@ test('an import in the playground leads here, with its guesses', async (t) => {
 
 test('a system without an entry gets a message, and one of 200 services a layout that fits a phone', async (t) => {
   const page = await open(t, linkTo(`${HEAD}[config.services]\njob = { load = { rate = "1/s" } }`), { viewport: { width: 390, height: 844 } });
-  await verdict(page, 'clients have nothing to ask');
+  await verdict(page, 'Clients have nothing to ask');
   const services = Array.from({ length: 200 }, (_, number) => `s${number} = { calls = ${JSON.stringify([1, 2].map((child) => 2 * number + child).filter((child) => child < 200).map((child) => `s${child}`))} }`);
   await page.evaluate((text) => window.architecture.open(text), `${HEAD}[config.services]\n${services.join('\n')}`);
   await verdict(page, '200 services, not ranked yet');

@@ -27,6 +27,8 @@ const SAVED = 'faultlab-architecture';
 const DELAY = { typing: 600, edit: 150 };
 /** With more services, the reader starts the ranking. */
 const MOST_UNASKED = 40;
+/** With more, the drawing also takes the room of the text. */
+const MOST_BESIDE_TEXT = 10;
 const ZOOM = 1.25;
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -92,6 +94,7 @@ export class Architecture {
     this.editor.begin(text);
     this.#isStarting = false;
     this.#follow(0);
+    this.showText(this.services <= MOST_BESIDE_TEXT);
   }
 
   async #linkedText() {
@@ -113,6 +116,12 @@ export class Architecture {
     this.select(undefined);
     this.editor.replace(text, false);
     this.#showStart(this.editor.text.trim() === '');
+    this.showText(this.services <= MOST_BESIDE_TEXT);
+  }
+
+  /** @param {boolean} isShown */
+  showText(isShown) {
+    /** @type {HTMLInputElement} */ (part('with-text')).checked = isShown;
   }
 
   /** @param {import('../simulator/types.js').Imported} imported */
@@ -191,8 +200,13 @@ export class Architecture {
     this.#follow(typed ? DELAY.typing : DELAY.edit);
   }
 
+  /** How many services and queues there are. */
+  get services() {
+    return (this.system?.parts.size ?? 1) - 1;
+  }
+
   get isLarge() {
-    return (this.system?.parts.size ?? 0) - 1 > MOST_UNASKED;
+    return this.services > MOST_UNASKED;
   }
 
   /** Drops all results at once, draws the text, and ranks it after a delay. @param {number} delay */

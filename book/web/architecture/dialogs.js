@@ -37,6 +37,7 @@ export function replay(simulator, source, title, dark) {
     const model = await modelOf(block);
     if (signal.aborted) return;
     const view = new ClusterView(model, { dark, speed: 1 });
+    view.controls.speed.value = '1';
     body.replaceChildren(view.element);
     signal.addEventListener('abort', () => view.close());
     view.seek(Math.max(0, (model.faults[0]?.from ?? 0) - LEAD));
@@ -47,7 +48,7 @@ export function replay(simulator, source, title, dark) {
 /** One seed gives a first answer in a third of the time. @param {Simulator} simulator @param {import('./system.js').System} system */
 export function capacity(simulator, system) {
   const set = keysOf(system.get('expect')).length > 0 ? [] : USUAL_OBJECTIVE;
-  const bounds = keysOf(system.get('expect')).map((name) => `\`${name} ${system.get('expect', name)}\``).join(', ');
+  const bounds = keysOf(system.get('expect')).filter((name) => typeof system.get('expect', name) === 'string').map((name) => `\`${name} ${system.get('expect', name)}\``).join(', ');
   const objective = set.length > 0 ? t`Assumed objective: 99.9% of the requests succeed, and p99 is at most 300 ms. Select the users to set your own.` : t`Objective: ${bounds}.`;
   return workInDialog('capacity', t`How much load does it take?`, async (body, signal) => {
     const head = html('p', { class: 'small' }, ...withCode(objective));

@@ -28,4 +28,7 @@ export function arrange(parent, children) {
 export const withCode = (text) => text.split('`').map((part, position) => (position % 2 === 1 ? html('code', {}, part) : part));
 
 /** Why something did not work. @param {{ message: string, help?: string }} refusal */
-export const reasons = ({ message, help }) => [message, help].flatMap((text) => (text ? [html('p', { class: 'reason' }, ...withCode(text))] : []));
+export function reasons({ message, help = '' }) {
+  const capitalised = (/** @type {string} */ text) => text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+  return [message, help].filter(Boolean).map((text) => html('p', {}, ...withCode(capitalised(text))));
+}

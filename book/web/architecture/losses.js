@@ -22,11 +22,11 @@ export function percent(ppm) {
 /** @param {Loss} loss */
 export const cell = (loss) => (loss.recovers === null ? '?' : `${loss.guessed.length > 0 ? '~' : ''}${percent(loss.share_ppm)}`);
 
-/** @param {Loss} loss @returns {Level} */
+/** The limits are where `percent` begins to show 50% and 5.0%. @param {Loss} loss @returns {Level} */
 export function levelOf({ share_ppm: share, recovers }) {
-  if (recovers === false || share >= 500_000) return 'high';
+  if (recovers === false || share > 494_000) return 'high';
   if (recovers === null) return 'unknown';
-  if (share >= 50_000) return 'some';
+  if (share > 49_000) return 'some';
   return share > 0 ? 'low' : 'none';
 }
 

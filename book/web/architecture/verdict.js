@@ -11,7 +11,7 @@ import { counted, greatest, happening, levelOf, sentence } from './losses.js';
 
 /** @param {Architecture} app @returns {Verdict} */
 export function verdictOf(app) {
-  const { analysis, system } = app;
+  const { analysis } = app;
   const { refusal, ranked } = analysis;
   if (ranked) return ofRanking(app, ranked.summary);
   const start = button(t`Rank the failures`, { class: 'button' }, () => analysis.run());
@@ -19,12 +19,16 @@ export function verdictOf(app) {
   if (refusal) {
     const [mistake] = refusal.mistakes ?? [];
     const undo = button(t`Undo`, { class: 'button' }, () => app.editor.undo());
-    const show = mistake ? button(t`Show line ${mistake.line}`, { class: 'button' }, () => app.editor.goTo(mistake.from)) : start;
+    const goToMistake = () => {
+      app.showText(true);
+      app.editor.goTo(mistake.from);
+    };
+    const show = mistake ? button(t`Show line ${mistake.line}`, { class: 'button' }, goToMistake) : start;
     return { tone: 'wrong', title: t`This system cannot be ranked`, content: [...reasons(mistake ?? refusal), undo, show] };
   }
   if (!app.isLarge || analysis.isRunning) return { tone: 'plain', title: t`Trying every failure…`, content: [] };
   const advice = t`Ranking them may take many minutes here. The command \`faultlab impact\` uses all your cores.`;
-  return { tone: 'doubt', title: t`${(system?.parts.size ?? 1) - 1} services, not ranked yet`, content: [...reasons({ message: advice }), start] };
+  return { tone: 'doubt', title: t`${app.services} services, not ranked yet`, content: [...reasons({ message: advice }), start] };
 }
 
 /** @param {Architecture} app @param {import('../simulator/types.js').Ranking} ranking @returns {Verdict} */
