@@ -7,15 +7,17 @@
 //! Results of an earlier version of the product say under which seed a mutant was found then. It counts as found; with `AGAIN` that seed is
 //! tried first, and others only if it finds the mutant no longer.
 
+mod blame;
 mod conversations;
 
+use blame::Inquiry;
 use faultlab::check::Verdict;
 use faultlab::explore::mix::Mix;
 use faultlab::explore::outcome::Outcome;
 use faultlab::explore::scoreboard;
 use faultlab::mutation::{self, ALL, ENDLESS};
 use faultlab::patterns;
-use faultlab::scenario::{AnyScenario, Orders};
+use faultlab::scenario::{AnyPattern, AnyScenario, Orders};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -68,8 +70,10 @@ struct Mutant {
 }
 
 struct Study {
+    pattern: &'static dyn AnyPattern,
     scenario: Box<dyn AnyScenario>,
     original: Vec<Run>,
+    inquiry: Inquiry,
 }
 
 /// Each seed has a plan of its own. That finds more mutants than repeating the plans that have reached a rare place.
@@ -101,12 +105,12 @@ fn is_noted(noted: &[u64], mutant: usize) -> bool {
 
 impl Study {
     fn new(pattern: &str, seeds: u64, jobs: usize) -> Self {
-        let pattern = patterns::ALL.iter().find(|known| known.name() == pattern).expect("a pattern");
-        let scenario = scoreboard::scenario(*pattern, None).expect("a scenario");
+        let pattern = *patterns::ALL.iter().find(|known| known.name() == pattern).expect("a pattern");
+        let scenario = scoreboard::scenario(pattern, None).expect("a scenario");
         let runs: Vec<Mutex<Option<Run>>> = (0..seeds).map(|_| Mutex::new(None)).collect();
         share(seeds as usize, jobs, &|seed| *runs[seed].lock().unwrap() = Some(Run::of(&*scenario, seed as u64)));
         let original = runs.into_iter().map(|run| run.into_inner().unwrap().expect("each seed has run")).collect();
-        Self { scenario, original }
+        Self { pattern, scenario, original, inquiry: Inquiry::checked() }
     }
 
     /// Tries a mutant with the seeds up to this one.
@@ -126,6 +130,10 @@ impl Study {
             && seeds == self.original.len() as u64
             && let Some(property) = mutant.missing.pop_first()
         {
+            // A sweep blames nothing for that, but a single run does. A scenario remembers its blame, so this one is new.
+            let file = scoreboard::scenario(self.pattern, None).expect("a scenario");
+            let places = self.original.iter().map(|run| run.places).max().unwrap_or(0);
+            self.ask(mutant, &*file, &property, places, "the default file");
             mutant.found = Found::By(format!("never {property}"), seeds - 1);
         }
     }
@@ -142,22 +150,19 @@ impl Study {
         mutant.differs += u64::from(outcome.digest != original.digest);
         mutant.missing.retain(|property| outcome.sometimes.get(property) != Some(&true));
         if let Some(first) = &outcome.first {
-            self.tell_blame(mutant, seed, &first.property);
+            let plan = self.scenario.draw(Mix::default().class(seed), Orders::default(), seed);
+            self.ask(mutant, &*plan, &first.property, original.places, &format!("seed {seed}"));
         }
         if let Some(property) = noticed(&outcome) {
             mutant.found = Found::By(property, seed);
         }
     }
 
-    /// The mistake is in the code, so a card that blames a setting would mislead.
-    fn tell_blame(&self, mutant: &Mutant, seed: u64, property: &str) {
+    /// Asks whether a setting is blamed. `places` is how many a run of the original passes.
+    fn ask(&self, mutant: &Mutant, scenario: &dyn AnyScenario, property: &str, places: u64, run: &str) {
         // Blame takes several replays.
-        mutation::activate(mutant.number, self.original[seed as usize].places * 2_000 + 1_000_000);
-        let plan = self.scenario.draw(Mix::default().class(seed), Orders::default(), seed);
-        let blamed = panic::catch_unwind(panic::AssertUnwindSafe(|| plan.blamed_settings(property)));
-        for weak in blamed.unwrap_or_default() {
-            eprintln!("`{}` is blamed for `{property}` under seed {seed} of {}", weak.setting, mutant.name);
-        }
+        mutation::activate(mutant.number, places * 2_000 + 1_000_000);
+        self.inquiry.ask(scenario, property, &format!("{run}\t{}", mutant.name));
     }
 }
 
@@ -414,6 +419,7 @@ fn main() {
         let (found, survivors) = (count("found"), count("survives"));
         eprintln!("{pattern}: {found} found and {survivors} not, with {stage} seeds");
     }
+    eprintln!("{pattern}: {}", study.inquiry.summary());
     results.write(&lines.lock().unwrap());
     fs::remove_file(&suspects.path).ok();
 }

@@ -139,6 +139,13 @@ impl Copy {
     /// Writes everything else: the other sources, the switch, the program that runs mutants, and the manifest.
     fn write_others(&self) {
         let copy = self.folder.join("copy");
+        // A module that has become a folder would be found twice.
+        for path in files(&copy.join("crates")) {
+            let name = path.strip_prefix(&copy).expect("a file of the copy");
+            if name != Path::new(SWITCH) && !self.product.join(name).exists() {
+                fs::remove_file(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+            }
+        }
         for path in self.sources() {
             let name = self.name(&path);
             if !self.mutated.contains_key(&name) {
@@ -156,8 +163,9 @@ impl Copy {
         }
         let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("product");
         write(&copy.join(SWITCH), &read(&own.join("mutation.rs")));
-        write(&copy.join("conversations.rs"), &read(&own.join("conversations.rs")));
-        write(&copy.join("runs.rs"), &read(&own.join("runs.rs")));
+        for file in ["blame.rs", "conversations.rs", "runs.rs"] {
+            write(&copy.join(file), &read(&own.join(file)));
+        }
         write(&copy.join("Cargo.lock"), &read(&self.product.join("Cargo.lock")));
         let manifest = text(&self.product.join("Cargo.toml"));
         let mut kept = true;
