@@ -14,7 +14,8 @@ const LOOK = 2_000;
 async function move(slider, isJump) {
   const figure = /** @type {HTMLElement} */ (slider.closest('figure'));
   const begun = performance.now();
-  if (isJump) slider.value = 2 * slider.valueAsNumber > Number(slider.max) ? slider.min : slider.max;
+  if (slider.type === 'checkbox') slider.checked = !slider.checked;
+  else if (isJump) slider.value = 2 * slider.valueAsNumber > Number(slider.max) ? slider.min : slider.max;
   else slider.valueAsNumber += slider.value === slider.max ? -1 : 1;
   slider.dispatchEvent(new Event('input'));
   do await new Promise(globalThis.requestAnimationFrame);
