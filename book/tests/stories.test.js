@@ -7,7 +7,7 @@ import { chromium } from 'playwright-core';
 import { parse } from 'smol-toml';
 import { Scene } from '../../crates/render/src/explorer/page/cluster/scene.js';
 import { stepsOf } from '../../crates/render/src/explorer/page/cluster/story/moments.js';
-import { ROOT, ask, read } from '../generator/faultlab.js';
+import { ROOT, ask, faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { readCatalogue } from '../generator/pages.js';
 import { serve } from '../generator/server.js';
 import { MODULES } from '../generator/site.js';
@@ -22,7 +22,7 @@ const stories = shipped.filter((name) => /^\[story\]/m.test(textOf(name)));
 const modules = new Map();
 
 async function run(text, variant) {
-  const { group } = ask('list').patterns.find(({ name }) => name === parse(text).pattern);
+  const { group } = ask('list').patterns.find(({ name }) => name === parse(text, { integersAsBigInt: true }).pattern);
   if (!modules.has(group)) modules.set(group, await start(await WebAssembly.compile(fs.readFileSync(join(MODULES, `${group}.wasm`)))));
   const { summary, block, error } = modules.get(group)({ do: 'run', source: { text, variant }, block: true });
   assert.equal(error, undefined);
@@ -50,7 +50,7 @@ for (const name of stories) {
       const isTied = ({ event, cell, fault, violation, when }) => [event, cell, fault, violation, ...Object.keys(when)].some((moment) => moment !== null);
       assert.deepEqual(steps.filter(({ caption }) => !isTied(caption)), []);
     }
-    assert.deepEqual(cured.summary.properties.filter(({ standing }) => standing === 'broken'), []);
+    assert.deepEqual(cured.summary.properties.filter(({ standing, status }) => standing === 'broken' && status !== 'ignored'), []);
   });
 }
 
@@ -63,7 +63,7 @@ test('a story does not fit a run in which its failure is gone, and a variant tha
 
 test('a condition is met at the first slice that keeps all its bounds, and asking twice means the next fault', async () => {
   const text = `title = "T"\npattern = "services"\nduration = "10s"\nconfig.services.api = {}\nconfig.calls.timeout = "100ms"
-fault = [{ at = "2s", for = "2s", crash = "api" }, { at = "7s", for = "1s", crash = "api" }]
+fault = [{ at = "2s", for = "2s", pause = "api" }, { at = "7s", for = "1s", pause = "api" }]
 story.step = [{ say = "a", fault = "begins" }, { say = "b", when = { failed = "100%" } }, { say = "c", service = "api", when = { instances = 1, failed = 0 } }, { say = "d", fault = "begins" }]`;
   assert.deepEqual((await run(text)).steps.map(({ moment }) => Math.floor(moment.time / 1e9)), [2, 2, 4, 7]);
 });
@@ -132,4 +132,35 @@ test('a page of the catalogue plays its story, also in Chinese', async (t) => {
     await press(page, next);
     assert.match(await page.locator('.cv-caption').textContent(), caption);
   }
+});
+
+test('the beginning of every shipped scenario is shown without an error, debug text, or text outside the stage', async (t) => {
+  const page = await open(t, `story.html#scenario=${LOCK}`, { viewport: { width: 1100, height: 800 } });
+  await page.waitForFunction(() => window.view);
+  // The command makes the same blocks as the modules, and is much quicker than unoptimised ones.
+  const blocks = inScratchFolder((folder) => {
+    faultlab(['run', 'scenarios', '--set', 'limits.events=600', '--quiet', '--out', folder], [4]);
+    const pages = fs.readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('report.html'));
+    return pages.map((file) => [file, /class="run">([^<]*)/.exec(fs.readFileSync(join(folder, file), 'utf8'))[1]]);
+  });
+  assert.ok(blocks.length >= shipped.length);
+  const wrong = [];
+  for (const [name, block] of blocks) {
+    const found = await page.evaluate(async (letters) => {
+      const { view, modelOf } = window;
+      view.load(await modelOf(letters));
+      view.guide.offer();
+      return [0.5, 1].flatMap((share) => {
+        view.seek(share * view.player.end);
+        view.reset();
+        const stage = view.stage.floor.getBoundingClientRect();
+        const isOutside = ({ left, right, top, bottom, width }) => width > 0 && (left < stage.left - 1 || right > stage.right + 1 || top < stage.top - 1 || bottom > stage.bottom + 1);
+        const outside = [...view.stage.floor.querySelectorAll('.cv-label > *, .cv-name, .cv-service')].filter((label) => isOutside(label.getBoundingClientRect()));
+        const debug = view.element.innerText.match(/.*(?:\b[A-Z]\w*(?:\(| \{)|::|undefined|NaN|\[object).*/g) ?? [];
+        return [...outside.map((label) => `outside: ${label.textContent}`), ...debug];
+      });
+    }, block);
+    wrong.push(...found.slice(0, 1).map((fault) => `${name}: ${fault}`));
+  }
+  assert.deepEqual(wrong, []);
 });

@@ -2,7 +2,7 @@
 import { BadLink, readLink } from './playground/link.js';
 import { Notices } from './playground/notices.js';
 import { WORDS } from './playground/strings.js';
-import { set } from './shell/explorer.js';
+import { modelOf, set } from './shell/explorer.js';
 import { t, translated } from './shell/language.js';
 import { followTheme } from './shell/theme.js';
 import { Simulator, scenarioText } from './simulator/client.js';
@@ -25,7 +25,7 @@ async function open() {
   part('title').textContent = translated(told.loaded.title);
   document.title = WORDS.title(translated(told.loaded.title));
   // For tests, and for the console.
-  Object.assign(window, { view });
+  Object.assign(window, { view, modelOf });
   const page = new Map(Object.entries(await storyPages())).get(link.scenario ?? '');
   if (page) set(part('page'), { href: `catalogue/${page}/index.html` });
 }

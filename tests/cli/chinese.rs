@@ -63,7 +63,8 @@ fn a_page_carries_the_chinese_of_its_own_run() {
     assert!(page.contains("<html lang=\"zh-CN\">"));
     // A button, a role, a caption, a sentence of the pattern and a cause, each before its translation.
     for english in ["Apply the cure", "storage", "prepares to write 1.", "so an addition is lost.", "its lease has ended"] {
-        let mut translations = page.split(&format!("{english}\",\"")).skip(1).filter_map(|rest| rest.split('"').next());
+        let key = format!("{english}\",\"");
+        let mut translations = page.split(&key).skip(1).filter_map(|rest| rest.split('"').next());
         assert!(translations.any(has_chinese), "{english}");
     }
     assert!(!page.contains("becomes the leader for term"));
