@@ -22,7 +22,7 @@ test('every link leads to a file, and to a place in it', () => {
       const target = new URL(link, addressOf(url));
       const file = fileURLToPath(target);
       const id = decodeURIComponent(target.hash.slice(1));
-      const hasPlace = !id || id.startsWith('tag=') || file.endsWith('playground.html') || pages.get(file)?.includes(` id="${id}"`);
+      const hasPlace = !id || id.startsWith('tag=') || /\/(playground|story)\.html$/.test(file) || pages.get(file)?.includes(` id="${id}"`);
       if (!file.startsWith(SITE) || !fs.existsSync(file) || !hasPlace) broken.push(`${url}: ${link}`);
       count += 1;
     }

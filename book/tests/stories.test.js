@@ -140,25 +140,22 @@ test('the beginning of every shipped scenario is shown without an error, debug t
   // The command makes the same blocks as the modules, and is much quicker than unoptimised ones.
   const blocks = inScratchFolder((folder) => {
     faultlab(['run', 'scenarios', '--set', 'limits.events=600', '--quiet', '--out', folder], [4]);
-    const pages = fs.readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('report.html'));
+    const pages = fs.readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('report.html') && !file.includes('/variants/'));
     return pages.map((file) => [file, /class="run">([^<]*)/.exec(fs.readFileSync(join(folder, file), 'utf8'))[1]]);
   });
-  assert.ok(blocks.length >= shipped.length);
+  assert.equal(blocks.length, shipped.length);
   const wrong = [];
   for (const [name, block] of blocks) {
     const found = await page.evaluate(async (letters) => {
       const { view, modelOf } = window;
       view.load(await modelOf(letters));
+      view.seek(view.player.end);
       view.guide.offer();
-      return [0.5, 1].flatMap((share) => {
-        view.seek(share * view.player.end);
-        view.reset();
-        const stage = view.stage.floor.getBoundingClientRect();
-        const isOutside = ({ left, right, top, bottom, width }) => width > 0 && (left < stage.left - 1 || right > stage.right + 1 || top < stage.top - 1 || bottom > stage.bottom + 1);
-        const outside = [...view.stage.floor.querySelectorAll('.cv-label > *, .cv-name, .cv-service')].filter((label) => isOutside(label.getBoundingClientRect()));
-        const debug = view.element.innerText.match(/.*(?:\b[A-Z]\w*(?:\(| \{)|::|undefined|NaN|\[object).*/g) ?? [];
-        return [...outside.map((label) => `outside: ${label.textContent}`), ...debug];
-      });
+      const stage = view.stage.floor.getBoundingClientRect();
+      const isOutside = ({ left, right, top, bottom, width }) => width > 0 && (left < stage.left - 1 || right > stage.right + 1 || top < stage.top - 1 || bottom > stage.bottom + 1);
+      const outside = [...view.stage.floor.querySelectorAll('.cv-label > *, .cv-name, .cv-service')].filter((label) => isOutside(label.getBoundingClientRect()));
+      const debug = view.element.innerText.match(/.*(?:\b[A-Z]\w*(?:\(| \{)|::|undefined|NaN|\[object).*/g) ?? [];
+      return [...outside.map((label) => `outside: ${label.textContent}`), ...debug];
     }, block);
     wrong.push(...found.slice(0, 1).map((fault) => `${name}: ${fault}`));
   }

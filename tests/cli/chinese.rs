@@ -62,7 +62,9 @@ fn a_page_carries_the_chinese_of_its_own_run() {
     let page = place.read(place.tree().iter().find(|file| file.ends_with("two_holders/report.html")).unwrap());
     assert!(page.contains("<html lang=\"zh-CN\">"));
     // A button, a role, a caption, a sentence of the pattern and a cause, each before its translation.
-    for english in ["Apply the cure", "storage", "prepares to write 1.", "so an addition is lost.", "its lease has ended"] {
+    for english in
+        ["Apply the cure", "storage", "prepares to write 1.", "so an addition is lost.", "its lease has ended"]
+    {
         let key = format!("{english}\",\"");
         let mut translations = page.split(&key).skip(1).filter_map(|rest| rest.split('"').next());
         assert!(translations.any(has_chinese), "{english}");
