@@ -64,6 +64,6 @@ test('a link gives back its text, and a bad one is refused', async () => {
   const { text, version, digest, at } = await readLink(fragment);
   assert.deepEqual({ text, version, digest, at }, run);
   assert.equal(await readLink('theme=dark'), null);
-  for (const bad of [fragment.slice(0, -8), 'toml=%%%', 'scenario=../../index', 'scenario=raft/a&seed=x']) await assert.rejects(readLink(bad), { reason: 'damaged' }, bad);
+  for (const bad of [fragment.slice(0, -8), fragment.slice(0, 30), fragment.slice(0, 3), 'toml=%%%', 'scenario=../../index', 'scenario=raft/a&seed=x']) await assert.rejects(readLink(bad), { reason: 'damaged' }, bad);
   await assert.rejects(readLink(`toml=${deflateSync(Buffer.alloc(1 << 24)).toString('base64url')}`), { reason: 'large' });
 });

@@ -4,6 +4,7 @@
 export const MOST_BYTES = 256 * 1024;
 /** Compressed bytes go in by so many, since a few of them can become a thousand times as many. */
 const SIP = 1024;
+const KEYS = ['toml', 'scenario', 'variant', 'set', 'seed', 'class', 'version', 'digest', 'at'];
 
 /** @typedef {{text?: string, scenario?: string, variant?: string, set: string[], seed?: number, class?: string, version: string, digest: string, at?: number}} Link */
 
@@ -25,11 +26,12 @@ export async function writeLink({ text, version, digest, at }) {
   return new URLSearchParams({ version, ...(digest && { digest }), at: String(Math.round(at) / 1e9), toml }).toString();
 }
 
-/** @param {string} fragment Without the `#`. @returns {Promise<Link | null>} `null` if it is empty. */
+/** @param {string} fragment Without the `#`. @returns {Promise<Link | null>} `null` if it is no link, nor the beginning of one. */
 export async function readLink(fragment) {
   const given = new URLSearchParams(fragment);
   const [toml, scenario, seed] = ['toml', 'scenario', 'seed'].map((key) => given.get(key) ?? undefined);
-  if (fragment === '') return null;
+  // A link may be cut in the middle of a key.
+  if (![...given.keys()].some((key) => KEYS.some((known) => known.startsWith(key)))) return null;
   if (toml === undefined && scenario === undefined) throw new BadLink('damaged');
   if (scenario !== undefined && !/^[\w-]+(\/[\w-]+)+$/.test(scenario)) throw new BadLink('damaged');
   if (seed !== undefined && !/^\d{1,15}$/.test(seed)) throw new BadLink('damaged');
