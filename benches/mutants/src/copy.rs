@@ -140,7 +140,9 @@ impl Copy {
     fn write_others(&self) {
         let copy = self.folder.join("copy");
         // A module that has become a folder would be found twice.
-        for path in files(&copy.join("crates")) {
+        let crates = copy.join("crates");
+        let earlier = if crates.exists() { files(&crates) } else { Vec::new() };
+        for path in earlier {
             let name = path.strip_prefix(&copy).expect("a file of the copy");
             if name != Path::new(SWITCH) && !self.product.join(name).exists() {
                 fs::remove_file(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
