@@ -77,6 +77,32 @@ fn a_capacity_is_below_the_bottleneck_and_the_browser_gets_the_same() {
 }
 
 #[test]
+fn a_ranking_from_parts_is_the_same_and_repeats_no_run() {
+    let text =
+        format!("{SHOP}\n[[change]]\nconfig.guessed = [\"timeout\", \"calls\"]\nconfig.services.shop.instances = 2");
+    let mut failures_run = 0;
+    let mut ask = |mut request: Value| {
+        request["source"] = json!({ "text": text });
+        request["for"] = "1s".into();
+        failures_run = 0;
+        let answer = Simulator::new(patterns::ALL).answer(&request.to_string(), &mut |progress| {
+            failures_run += usize::from(progress.contains("\"failure\""));
+            true
+        });
+        (answer.parse::<Value>().unwrap(), failures_run)
+    };
+    let (whole, all) = ask(json!({ "do": "impact", "cures": 1 }));
+    let mut measured = Vec::new();
+    for part in 0..3 {
+        measured.extend(ask(json!({ "do": "measure", "part": [part, 3] })).0["measured"].as_array().unwrap().clone());
+    }
+    assert!(all > 8 && measured.len() == all, "{whole}");
+    assert_eq!(ask(json!({ "do": "impact", "cures": 1, "measured": measured })), (whole.clone(), 0));
+    assert_eq!(ask(json!({ "do": "impact", "cures": 1, "measured": measured[2..] })), (whole, 2));
+    assert_eq!(ask(json!({ "do": "measure", "part": [0, 0] })).0["error"]["message"], "there is no part 0 of 0");
+}
+
+#[test]
 fn a_sweep_that_is_interrupted_and_continued_finds_what_a_whole_one_does() {
     let lossy = load(LOSSY, &[]);
     let mut options = ops::sweep::Options::default();

@@ -11,6 +11,8 @@ export class Analysis {
   #abort = new AbortController();
   /** The rows whose faults are being measured. @type {Map<string, Row>} */
   #measured = new Map();
+  /** What the runs of all failures have given, for the simulator to read. @type {unknown[]} */
+  #runs = [];
   /** @type {'waiting' | 'ranking' | 'curing' | 'done'} */
   phase = 'waiting';
   /** The share of the phase that is done. */
@@ -21,9 +23,10 @@ export class Analysis {
   refusal;
   hasTriedAll = false;
 
-  /** @param {Simulator} simulator @param {string} text @param {string | undefined} lasts @param {() => void} onChange */
-  constructor(simulator, text, lasts, onChange) {
-    this.simulator = simulator;
+  /** @param {Simulator[]} simulators They share the runs. @param {string} text @param {string | undefined} lasts @param {() => void} onChange */
+  constructor(simulators, text, lasts, onChange) {
+    this.simulators = simulators;
+    this.simulator = simulators[0];
     this.text = text;
     this.lasts = lasts;
     this.onChange = onChange;
@@ -48,8 +51,13 @@ export class Analysis {
     this.refusal = undefined;
     const { signal } = this.#abort;
     try {
-      if (!this.ranked) await this.#ask('ranking', 0, signal);
-      await this.#ask('curing', cures, signal);
+      if (!this.ranked) {
+        this.#begin('ranking');
+        await this.#measure(signal);
+        await this.#rank(0, signal);
+      }
+      this.#begin('curing');
+      await this.#rank(cures, signal);
     } catch (error) {
       this.refusal = /** @type {Refusal} */ (error);
     }
@@ -73,20 +81,37 @@ export class Analysis {
     this.#abort.abort();
   }
 
-  /** @param {'ranking' | 'curing'} phase @param {number | undefined} cures @param {AbortSignal} signal */
-  async #ask(phase, cures, signal) {
+  /** @param {'ranking' | 'curing'} phase */
+  #begin(phase) {
     this.phase = phase;
     this.progress = 0;
     this.onChange();
-    this.ranked = await this.simulator.impact({ text: this.text }, {
-      cures, lasts: this.lasts, signal, patience: PATIENCE,
+  }
+
+  /** @param {AbortSignal} signal */
+  async #measure(signal) {
+    const { simulators, text, lasts } = this;
+    const shares = simulators.map(() => 0);
+    // If one part fails, the others go on. Stopping them would end their workers, at each mistake that the reader types.
+    const parts = await Promise.allSettled(simulators.map((simulator, part) => simulator.measure({ text }, [part, simulators.length], {
+      lasts, signal, patience: PATIENCE,
       onProgress: ({ done, planned, failure }) => {
-        if (!failure || phase !== 'ranking') return;
-        this.progress = done / (planned ?? Infinity);
+        if (!failure) return;
+        shares[part] = done / (planned ?? Infinity);
+        this.progress = shares.reduce((sum, share) => sum + share) / shares.length;
         this.#add(failure);
         this.onChange();
       },
+    })));
+    this.#runs = parts.flatMap((part) => {
+      if (part.status === 'rejected') throw part.reason;
+      return part.value.measured;
     });
+  }
+
+  /** @param {number | undefined} cures @param {AbortSignal} signal */
+  async #rank(cures, signal) {
+    this.ranked = await this.simulator.impact({ text: this.text }, { cures, lasts: this.lasts, measured: this.#runs, signal, patience: PATIENCE });
   }
 
   /** @param {Measured} failure */

@@ -67,6 +67,13 @@ export class Simulator {
     return this.#run(source, { do: 'run', block, card: block }, options);
   }
 
+  /** Only the explorer's data of a run. @param {Source} source @param {Options} [options] */
+  async block(source, options = {}) {
+    const { block, summary } = await this.run(source, { ...options, block: true });
+    if (!block) throw new Refusal('crash', summary.properties[0].seen ?? '', t`a run that panics has no picture`);
+    return block;
+  }
+
   /**
    * A quicker run, which explains no failure. `charts` asks for the sketch that the book's charts draw, and `gauges` for the summary's gauges.
    * @param {Source} source @param {Options & { charts?: boolean, gauges?: boolean }} [options]
@@ -117,12 +124,21 @@ export class Simulator {
   }
 
   /**
-   * The ranking of single failures, as `faultlab impact --json` prints it.
-   * @param {Source} source @param {Options<StepProgress> & { lasts?: string, cures?: number }} [options]
+   * The runs of one of several parts of `impact`, so that several simulators can share them.
+   * @param {Source} source @param {[part: number, parts: number]} part @param {Options<StepProgress> & { lasts?: string }} [options]
+   * @returns {Promise<{ measured: unknown[] }>}
+   */
+  measure(source, part, { lasts, ...options } = {}) {
+    return this.#ask(patternOf(source), { do: 'measure', source, for: lasts, part }, options);
+  }
+
+  /**
+   * The ranking of single failures, as `faultlab impact --json` prints it. What was `measured` is not run again.
+   * @param {Source} source @param {Options<StepProgress> & { lasts?: string, cures?: number, measured?: unknown[] }} [options]
    * @returns {Promise<import('./types.js').Ranked>}
    */
-  impact(source, { lasts, cures, ...options } = {}) {
-    return this.#ask(patternOf(source), { do: 'impact', source, for: lasts, cures }, options);
+  impact(source, { lasts, cures, measured, ...options } = {}) {
+    return this.#ask(patternOf(source), { do: 'impact', source, for: lasts, cures, measured }, options);
   }
 
   /**

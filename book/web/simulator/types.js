@@ -23,13 +23,14 @@
  * @typedef {{ faults: number, operations: number | null, settings: number }} Size
  * @typedef {{ text: string, summary: { property: string, text: string, time_ns: number, before: Size, after: Size, events_before: number,
  *   events_after: number, runs: number, finished: boolean } | null }} Shrunk
- * @typedef {{ text: string, services: number, notes: string[], guesses: string[] }} Imported
+ * @typedef {{ text: string, services: number, notes: string[], guesses: string[], ignored: string[] }} Imported
  * @typedef {{ summary: { verdict: string, headline: string, model: string, operations: number }, text: string, page: string | null }} Judged
  *
  * @typedef {{ lost: number, share_ppm: number, share_of_all_ppm: number, parts: { name: string, queue: boolean, share_ppm: number }[],
  *   recovers: boolean | null, recovery_ns: number | null, guessed: string[] }} Loss
  *   `recovers` is null if the run reached its limit of events.
- * @typedef {{ target: string, kind: 'instance' | 'service' | 'zone' | 'machine' | 'load', instances: number | null, assumed: string | null }} Target
+ * @typedef {{ target: string, kind: 'instance' | 'service' | 'zone' | 'machine' | 'load', instances: number | null, role: string | null,
+ *   assumed: string | null }} Target
  * @typedef {Target & { fault: string, result: Loss }} Measured
  * @typedef {{ cure: string, helps: boolean, changes: string[], manifests: string[], caveat: string | null, result: Loss,
  *   remains: { fault: string, result: Loss } | null, harm: { target: string, fault: string, before: Loss, result: Loss } | null }} Tried
@@ -39,7 +40,7 @@
  * @typedef {{ summary: Ranking, scenarios: { rows: string[], events: string[] } }} Ranked
  *   The scenario of a row has a variant for each fault, such as `crash`, and for each cure that helps: `crash, with another instance`.
  * @typedef {{ result: 'limit' | 'always' | 'never' | 'unknown', holds: 'below' | 'above' | null, limit_text: string | null, interval: number[] | null,
- *   seeds: { limit: number | null }[], cut_short_at: number | null, refused: { value: number, reason: string } | null, saturates?: string | null,
+ *   seeds: { limit: number | null }[], cut_short_at: number | null, refused: { value: number, reason: string } | null, causes?: string[], caveats?: string[],
  *   relief?: { at: number, changes: string[] } | null, warnings?: string[], overload?: number }} Limit
  * @typedef {{ without_faults: Limit, with_faults: Limit | null, recovery: Limit | null, notes: string[] }} Capacity
  *

@@ -58,7 +58,8 @@ impl Limits {
 /// | `figure` | `source`, `charts`, `gauges` | `summary` without causes; for charts, a `trace` of faults and roles, and `samples` of operations and counters |
 /// | `sweep` | `source`, `from`, `seeds`, `fail_fast` | `summary`, and the first `failure` |
 /// | `shrink` | `source`, `property`, `runs` | `summary`, and the `text` of the smallest scenario |
-/// | `impact` | `source`, `for`, `cures` | `summary`; in `scenarios`, a text for each of its `rows` and `events`, with a variant for each fault and cure |
+/// | `impact` | `source`, `for`, `cures`, `measured` | `summary`; in `scenarios`, a text for each of its `rows` and `events`, with a variant for each fault and cure |
+/// | `measure` | `source`, `for`, and `part` such as `[0, 4]` | `measured`: a share of the runs of `impact`, which skips them if it gets them with the same `source` and `for` |
 /// | `capacity` | `source`, `vary`, `seeds` | `summary` |
 /// | `schema` | `pattern` | its JSON Schema |
 /// | `study` | `name`, `set`, `trials` | what was expected and measured |
@@ -107,8 +108,11 @@ impl<'a> Simulator<'a> {
                 let runs = self.runs("runs", *runs, shrink::Options::default().runs)?;
                 search::shrink(&load(source)?, property.clone(), runs, &mut self.control(progress))
             }
-            Action::Impact { source, lasts, cures } => {
-                search::impact(&load(source)?, lasts.as_deref(), *cures, &mut self.control(progress))
+            Action::Impact { source, lasts, cures, measured } => {
+                search::impact(&load(source)?, lasts.as_deref(), *cures, measured, &mut self.control(progress))
+            }
+            Action::Measure { source, lasts, part } => {
+                search::measure(&load(source)?, lasts.as_deref(), *part, &mut self.control(progress))
             }
             Action::Capacity { source, vary, seeds } => {
                 let seeds = self.runs("seeds", *seeds, capacity::Options::default().seeds)?;

@@ -1,5 +1,6 @@
 //! The fields of requests. [`Simulator`](super::Simulator) describes them.
 
+use faultlab_ops::impact::Measured;
 use faultlab_scenario::Class;
 use serde::Deserialize;
 
@@ -48,6 +49,14 @@ pub(super) enum Action {
         #[serde(rename = "for")]
         lasts: Option<String>,
         cures: Option<usize>,
+        #[serde(default)]
+        measured: Vec<Measured>,
+    },
+    Measure {
+        source: Source,
+        #[serde(rename = "for")]
+        lasts: Option<String>,
+        part: (usize, usize),
     },
     Capacity {
         source: Source,

@@ -2,7 +2,7 @@
 
 use crate::refusal::{Refusal, Result};
 use crate::results;
-use faultlab_ops::impact::Row;
+use faultlab_ops::impact::{Measured, Row};
 use faultlab_ops::{self as ops, Control, Loaded, Progress};
 use serde_json::{Value, json};
 use std::ops::Range;
@@ -44,12 +44,27 @@ pub(super) fn shrink(loaded: &Loaded, property: Option<String>, runs: u32, contr
     Ok(json!({ "summary": results::shrink::json(loaded, &shrunk), "text": results::shrink::text(&shrunk) }))
 }
 
-pub(super) fn impact(loaded: &Loaded, lasts: Option<&str>, cures: Option<usize>, control: &mut Control) -> Result {
+fn impact_options(lasts: Option<&str>) -> Result<ops::impact::Options> {
     let no_time = |_| Refusal::new("`for` is no length of time", "write it as \"10s\"");
     let mut options = ops::impact::Options::default();
     options.lasts = lasts.map(str::parse).transpose().map_err(no_time)?;
+    Ok(options)
+}
+
+pub(super) fn measure(loaded: &Loaded, lasts: Option<&str>, part: (usize, usize), control: &mut Control) -> Result {
+    Ok(json!({ "measured": ops::impact::measure_part(loaded, &impact_options(lasts)?, part, control)? }))
+}
+
+pub(super) fn impact(
+    loaded: &Loaded,
+    lasts: Option<&str>,
+    cures: Option<usize>,
+    measured: &[Measured],
+    control: &mut Control,
+) -> Result {
+    let mut options = impact_options(lasts)?;
     options.cures = cures.unwrap_or(options.cures);
-    let ranking = ops::impact(loaded, &options, control)?;
+    let ranking = ops::impact::rank_measured(loaded, &options, measured, control)?;
     let text = |row| Ok(ranking.scenario(row)?.text(&[]));
     let texts = |rows| <[Row]>::iter(rows).map(text).collect::<ops::Result<Vec<String>>>();
     let scenarios = json!({ "rows": texts(&ranking.rows)?, "events": texts(&ranking.events)? });

@@ -8,6 +8,7 @@ use crate::what_if::{Count, Normal, counts, percentile_99};
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::outcomes::Outcomes;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::Table;
@@ -23,7 +24,7 @@ const PATIENCE: Span = Span::from_secs(1);
 const TIMES_USUAL: u64 = 5;
 
 /// What a failure cost.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Loss {
     /// The requests that it made fail, hang or come late, in the whole run.
@@ -41,6 +42,7 @@ pub struct Loss {
     /// False if the run was stopped at its limit of events.
     pub is_complete: bool,
     /// The guesses of an import on which it rests, such as `timeout`.
+    #[serde(skip)]
     pub guessed: Vec<&'static str>,
     /// Of how many requests the share is.
     pub(super) sample: u64,
@@ -54,7 +56,7 @@ pub struct Loss {
 }
 
 /// What an endpoint or a queue lost.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Part {
     /// Its name, such as `shop/pay`.

@@ -6,6 +6,7 @@
 //! | `steady` | the system in which they fail |
 //! | `experiment`, `loss`, `objective` | one failure, compared with a healthy run |
 //! | `runner` | many failures, and the trials of cures |
+//! | `parts` | the failures, shared out among several callers |
 //! | `headroom` | failures that overload what they leave |
 //! | `cures`, `timeouts`, `manifests` | what may help, as changes of the scenario and of the user's own files |
 //! | `ranking`, `guesses`, `notes` | the result, and how far it can be trusted |
@@ -21,6 +22,7 @@ mod loss;
 mod manifests;
 mod notes;
 mod objective;
+mod parts;
 mod ranking;
 mod runner;
 mod steady;
@@ -30,6 +32,8 @@ mod timeouts;
 pub use compare::{Comparison, Difference, compare};
 pub use cures::Cure;
 pub use loss::{Loss, Part};
+#[doc(hidden)]
+pub use parts::{Measured, measure_part, rank_measured};
 pub use ranking::{Harm, Ranking, Row, Tried};
 pub use targets::{Fault, Scope, Target};
 
@@ -72,13 +76,7 @@ impl Default for Options {
 /// # Errors
 /// If the scenario has another pattern or fails without any fault, an option is out of range, or the caller stops the operation.
 pub fn impact(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Ranking> {
-    control.perform_on(loaded, |loaded, control| {
-        control.step(0, None)?;
-        let experiment = experiment_of(loaded, options)?;
-        experiment.check_health()?;
-        let has_growth = experiment.subject.has_autoscaler();
-        rank(loaded.scenario().title(), experiment, has_growth, control)
-    })
+    rank_measured(loaded, options, &[], control)
 }
 
 fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
@@ -93,23 +91,50 @@ fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
     Experiment::new(&Subject::of(loaded)?, options)
 }
 
-/// Runs every fault of every target, and the events. Without an autoscaler, slow growth and a long peak show no more than a peak.
-fn rank(title: &str, experiment: Experiment, has_growth: bool, control: &mut Control) -> Result<Ranking> {
-    let mut targets = targets::of(&experiment.subject, experiment.options.every_instance);
-    let mut happenings = events::of(&experiment, has_growth);
-    let prefix = |target: &Target| match target.scope {
-        Scope::Service { .. } => "rollout-",
-        Scope::Instance { .. } => "failover-",
-        _ => "",
-    };
-    let of_events = happenings.iter_mut().map(|(target, _)| (prefix(target), target));
-    targets::name_files(targets.iter_mut().map(|target| ("", target)).chain(of_events));
+/// What a ranking tries.
+struct Failures {
+    /// Each of these gets all faults.
+    targets: Vec<Target>,
+    /// The events of an ordinary week, with their own faults.
+    happenings: Vec<(Target, &'static [Fault])>,
+}
 
-    let all = targets.iter().map(|target| (target, Fault::ALL)).chain(happenings.iter().map(|(it, own)| (it, *own)));
-    let all = all.flat_map(|(target, faults)| faults.iter().map(move |fault| (target, *fault)));
-    let trials: Vec<Trial> = all.map(|(target, fault)| (&experiment, target, fault)).collect();
+impl Failures {
+    /// Without an autoscaler, slow growth and a long peak show no more than a peak.
+    fn of(experiment: &Experiment, has_growth: bool) -> Self {
+        let mut targets = targets::of(&experiment.subject, experiment.options.every_instance);
+        let mut happenings = events::of(experiment, has_growth);
+        let prefix = |target: &Target| match target.scope {
+            Scope::Service { .. } => "rollout-",
+            Scope::Instance { .. } => "failover-",
+            _ => "",
+        };
+        let of_events = happenings.iter_mut().map(|(target, _)| (prefix(target), target));
+        targets::name_files(targets.iter_mut().map(|target| ("", target)).chain(of_events));
+        Self { targets, happenings }
+    }
+
+    /// Every fault of every target, with the index of that target.
+    fn all(&self) -> impl Iterator<Item = (usize, &Target, Fault)> {
+        let rows = self.targets.iter().map(|target| (target, Fault::ALL));
+        let all = rows.chain(self.happenings.iter().map(|(target, faults)| (target, *faults))).enumerate();
+        all.flat_map(|(index, (target, faults))| faults.iter().map(move |fault| (index, target, *fault)))
+    }
+}
+
+/// Runs all failures but those that were `measured`, and tries cures.
+fn rank(
+    title: &str,
+    experiment: Experiment,
+    has_growth: bool,
+    measured: &[Measured],
+    control: &mut Control,
+) -> Result<Ranking> {
+    let failures = Failures::of(&experiment, has_growth);
+    let trials: Vec<Trial> = failures.all().map(|(_, target, fault)| (&experiment, target, fault)).collect();
     let mut runner = Runner::new(control);
-    let mut losses = runner.run_aloud(&trials)?.into_iter();
+    let mut losses = runner.complete(&trials, measured)?.into_iter();
+    let Failures { targets, happenings } = failures;
     let mut row = |target, faults: &[Fault]| -> Result<Row> {
         let own: Vec<_> = faults.iter().zip(losses.by_ref()).map(|(fault, loss)| Ok((*fault, loss?))).collect();
         Ok(Row { target, losses: own.into_iter().collect::<Result<_>>()?, cures: Vec::new() })

@@ -2,9 +2,12 @@
 
 use super::experiment::Experiment;
 use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
-use super::{Cure, Fault, Harm, Loss, Row, Scope, Target, Tried, cures, events, headroom, manifests, targets};
+use super::{
+    Cure, Fault, Harm, Loss, Measured, Row, Scope, Target, Tried, cures, events, guesses, headroom, manifests, targets,
+};
 use crate::{Control, Error, Progress, Result, changes};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
+use std::collections::BTreeMap;
 
 /// Against how many failures of other rows a cure is tried, at most.
 pub(super) const NEIGHBOURS: usize = 40;
@@ -68,6 +71,18 @@ impl<'r, 'c> Runner<'r, 'c> {
                 .continue_value()
                 .ok_or(Error::Cancelled)
         })
+    }
+
+    /// The same, where only the trials are run that were not `measured` before.
+    pub(super) fn complete(&mut self, trials: &[Trial], measured: &[Measured]) -> Result<Vec<Result<Loss>>> {
+        let known = BTreeMap::from_iter(measured.iter().map(|Measured { index, loss }| (*index, loss)));
+        let missing = trials.iter().enumerate().filter(|(index, _)| !known.contains_key(index));
+        let mut fresh = self.run_aloud(&Vec::from_iter(missing.map(|(_, trial)| *trial)))?.into_iter();
+        let loss = |(index, (experiment, target, fault)): (usize, &Trial)| match known.get(&index) {
+            Some(&loss) => Ok(Loss { guessed: guesses::of(experiment, target, *fault), ..loss.clone() }),
+            None => fresh.next().expect("each missing trial was run"),
+        };
+        Ok(trials.iter().enumerate().map(loss).collect())
     }
 
     /// A note for each failure that does more harm the longer it lasts.

@@ -194,13 +194,20 @@ impl Target {
         matches!(self.scope, Scope::Service { .. })
     }
 
+    /// `primary` or `replica`, if it is one of several instances of a database.
+    pub fn role(&self) -> Option<&'static str> {
+        let is_replicated = matches!(self.scope, Scope::Instance { of } if of != 1) && self.services[0].is_database;
+        is_replicated.then_some(if self.index == 0 { "primary" } else { "replica" })
+    }
+
     /// Its name with its scope, such as `shop-1 (1 of 3)`.
     pub fn label(&self) -> String {
         let name = &self.name;
+        if let Some(role) = self.role() {
+            return format!("{name} ({role})");
+        }
         match self.scope {
             Scope::Instance { of: 1 } => format!("{name} (only instance)"),
-            Scope::Instance { .. } if self.services[0].is_database && self.index == 0 => format!("{name} (primary)"),
-            Scope::Instance { .. } if self.services[0].is_database => format!("{name} (replica)"),
             Scope::Instance { of } => format!("{name} (1 of {of})"),
             Scope::Service { .. } => format!("{name} (whole service)"),
             Scope::Zone | Scope::Machine | Scope::Load => name.clone(),

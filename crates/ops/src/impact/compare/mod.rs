@@ -121,14 +121,14 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
             return Ok(comparison);
         }
         (Ok(()), Err(error)) => {
-            let ranking = rank(&comparison.title, after, has_growth, control)?;
+            let ranking = rank(&comparison.title, after, has_growth, &[], control)?;
             let is_complete = ranking.is_complete();
             return Ok(Comparison { mended: Some(error.message()), ranking: Some(ranking), is_complete, ..comparison });
         }
         (Ok(()), Ok(())) => {}
     }
-    let before = rank(old.scenario().title(), before, has_growth, control)?;
-    let after = rank(&comparison.title, after, has_growth, control)?;
+    let before = rank(old.scenario().title(), before, has_growth, &[], control)?;
+    let after = rank(&comparison.title, after, has_growth, &[], control)?;
     comparison.is_complete = before.is_complete() && after.is_complete();
     comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
