@@ -62,12 +62,14 @@ function ofPatterns(patterns) {
   ]);
 }
 
-/** The names of the cures that `impact` tries, and its notes and caveats. @returns {Section[]} */
+/** The names of the cures that `impact` tries, its notes and caveats, and what `capacity` says about a limit. @returns {Section[]} */
 function ofImpact() {
   const [cures, notes] = ['cures', 'notes'].map((name) => stringsIn([`crates/ops/src/impact/${name}.rs`]));
   const names = cures.filter(({ text }) => /^(?:an?|another|more|pools|time to) [a-z ,]+$/.test(text));
   // Most notes get their value by `replace`, and not by `format!`.
   const sentences = [...cures, ...notes].filter(({ text }) => /^[A-Z].*\.$/.test(text)).map(({ text }) => ({ text: text.replace('{}', '{0}') }));
+  const ofLimits = stringsIn(['crates/api/src/results/limit.rs']).flatMap(({ text }) => text.trim().split(/(?<=\.) /)).filter((text) => text.endsWith('.'));
+  sentences.push(...[...new Set(ofLimits)].map((text) => ({ text })));
   const file = 'simulator/impact';
   return [{ texts: names, file, context: 'script' }, { texts: longestFirst(sentences), file, context: 'narration', topic: 'narration of impact' }];
 }

@@ -1,5 +1,6 @@
 //! The result of `capacity`.
 
+use super::limit;
 use faultlab_ops::capacity::{Answer, Capacity, Edge, Side, Trial};
 use serde_json::{Value, json};
 
@@ -33,6 +34,8 @@ pub fn json(findings: &Capacity) -> Value {
         value["fails_first"] = json!(found.failing().map(|trial| trial.unmet().collect::<Vec<_>>()));
         let relief = found.best_failure().or(found.failing()).and_then(|trial| trial.relief.as_ref());
         value["relief"] = json!(relief.map(|relief| json!({ "at": relief.value, "changes": relief.changes })));
+        value["causes"] = json!(limit::causes(findings, found));
+        value["caveats"] = json!(limit::caveats(findings, found));
         value["warnings"] = json!(found.unseen());
         value["saturates"] = json!(found.failing().and_then(Trial::bottleneck).map(|service| &service.name));
         value

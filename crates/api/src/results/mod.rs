@@ -3,6 +3,8 @@
 pub mod capacity;
 pub mod impact;
 pub mod judge;
+#[doc(hidden)]
+pub mod limit;
 pub mod run;
 pub mod shrink;
 pub mod study;

@@ -4,9 +4,9 @@ use crate::layout::{FACT, fact, one_line, wrapped};
 use crate::numbers::{count, short};
 use crate::output::{BOLD, DIM, styled};
 use crate::text;
-use faultlab_core::engine::{Share, Span};
+use faultlab_api::results::limit;
+use faultlab_core::engine::Span;
 use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};
-use faultlab_report::graph::{Cause, Effect, Numbers};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -142,23 +142,15 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
             0 => format!("At {value}, no request succeeds."),
             _ => format!("It comes nearest at {value}, where {}.", missed(best)),
         });
-        lines.extend(reason(findings, best));
-        lines.extend(imbalance(best));
+        lines.extend(limit::causes(findings, answer));
         lines.extend(relief(best, unit));
     } else if let Some(trial) = answer.failing() {
         lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
-        match trial.cause_other_than_load().filter(|_| findings.setting.key.is_some()) {
-            Some(cause) => lines.push(cause.text.clone()),
-            None => {
-                lines.extend(bottleneck(findings, trial));
-                lines.extend(imbalance(trial));
-                lines.extend(relief(trial, unit));
-                lines.extend(few_requests(trial));
-            }
+        lines.extend(limit::causes(findings, answer));
+        if limit::other_cause(findings, trial).is_none() {
+            lines.extend(relief(trial, unit));
         }
-        lines.extend(storm(trial));
-        let burst = "One burst is enough to exceed a memory limit, so a longer run may find a stricter answer.";
-        lines.extend(trial.bottleneck().filter(|service| service.total.oom_kills > 0).map(|_| burst.to_owned()));
+        lines.extend(limit::caveats(findings, answer));
         lines.extend(answer.unseen());
         lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
     }
@@ -167,29 +159,6 @@ fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
     );
     lines.extend(cut_short(answer, unit));
     lines
-}
-
-/// A warning if a run ends in a storm of retries. Whether one begins is a matter of chance, and so of time.
-fn storm(trial: &Trial) -> Option<String> {
-    let is_storm = |last: &Numbers| last.retries * 2 > last.requests && last.errors.timeout * 2 > last.ended();
-    let service = trial.report.graph()?.services().iter().find(|it| it.slices.last().is_some_and(is_storm))?;
-    Some(format!(
-        "That run ends in a storm of retries to {}. One burst can start it, so leave a wide margin or add a retry `budget`.",
-        service.name
-    ))
-}
-
-/// More instances do not help a service whose load goes to few of them.
-fn imbalance(trial: &Trial) -> Option<String> {
-    let service = trial.bottleneck()?;
-    let sum = |share: fn(&Numbers) -> Share| service.slices.iter().map(|it| u64::from(share(it).as_ppm())).sum::<u64>();
-    let [fullest, mean] =
-        [sum(|it| it.fullest), sum(|it| it.occupied)].map(|sum| sum / service.slices.len().max(1) as u64 / 10_000);
-    (fullest >= 70 && fullest * 10 >= mean * 19).then(|| {
-        format!(
-            "Its fullest instance is {fullest}% in use, and the average one {mean}%. Check how requests are spread."
-        )
-    })
 }
 
 /// What further runs have shown about the bottleneck.
@@ -203,18 +172,6 @@ fn relief(trial: &Trial, unit: Unit) -> Vec<String> {
     }
     let options = relief.changes.iter().map(|change| format!("  --set {}", text::quoted(change)));
     [format!("Checked: a run at {value} meets the objective with")].into_iter().chain(options).collect()
-}
-
-/// A warning if the bottleneck had so few requests that chance moves its load by a tenth.
-fn few_requests(trial: &Trial) -> Option<String> {
-    let service = trial.bottleneck().filter(|service| (1..400).contains(&service.total.requests))?;
-    let requests = service.total.requests;
-    Some(format!(
-        "{} got only {} in that run, so the limit may be off by {}%. A longer duration narrows that.",
-        service.name,
-        count(requests, "request"),
-        200 / requests.isqrt()
-    ))
 }
 
 /// What a run lacks of the objective.
@@ -238,81 +195,6 @@ fn missed(trial: &Trial) -> String {
     let mut all: Vec<String> = trial.unmet().map(missed).collect();
     let last = all.pop().unwrap_or_default();
     if all.is_empty() { last } else { format!("{} and {last}", all.join(", ")) }
-}
-
-/// Why even the best run misses the objective.
-fn reason(findings: &Capacity, best: &Trial) -> Option<String> {
-    let graph = best.report.graph()?;
-    let cause = match best.cause() {
-        Some(first) if graph.saturated() == Some(&graph.nodes[first.service]) => return bottleneck(findings, best),
-        Some(cause) => &cause.text,
-        None => {
-            "No service is overloaded, so the objective asks for more than the times and error rates in the file allow."
-        }
-    };
-    Some(cause.to_owned())
-}
-
-fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
-    let service = trial.bottleneck()?;
-    let busy = service.peak_busy().as_ppm() / 10_000;
-    let graph = trial.report.graph()?;
-    let is_down = |cause: &&Cause| {
-        graph.nodes[cause.service].slices.last().is_some_and(|last| last.instances == 0)
-            && cause.effect == Effect::Failed
-    };
-    // Retries to a service that is gone may saturate its callers.
-    let gone = graph.causes.iter().find(is_down);
-    let limited = graph.limited().filter(|cause| graph.nodes[cause.service].name == service.name);
-    match gone.or(limited).or(trial.silent_cause().filter(|_| !service.is_full())) {
-        _ if gone.is_none() && graph.saturated().is_some_and(|saturated| saturated.name == service.name) => {}
-        Some(cause) => return Some(cause.text.clone()),
-        None if service.is_full() => {}
-        None if service.total.errors.overloaded > 0 => {
-            return Some(format!("{} turns down {}.", service.name, count(service.total.errors.overloaded, "request")));
-        }
-        None if busy < 90 && service.total.pool_waits * 20 > service.total.requests => {
-            return Some(format!("The callers of {} wait for the connections of their pools.", service.name));
-        }
-        None if busy < 90 => {
-            let name = &service.name;
-            return Some(match trial.limiting_queue() {
-                Some(queue) => {
-                    let occupied = service.total.occupied.as_ppm() / 10_000;
-                    format!("{name} does not keep up with {queue}, with {occupied}% of its workers in use.")
-                }
-                None if service.total.mostly_waits() => {
-                    format!("No service saturates yet. The workers of {name} mostly wait for calls.")
-                }
-                None => format!("No service saturates yet. {name} is up to {busy}% busy."),
-            });
-        }
-        None => {}
-    }
-    let has_settled = findings.has_settled(&service.name);
-    let autoscaler = match findings.autoscaler(trial) {
-        Some((had, most)) if had >= most => {
-            format!(" Its autoscaler reached its maximum of {}.", count(most, "instance"))
-        }
-        Some((had, most)) if has_settled => {
-            format!(
-                " Its autoscaler keeps only {had} of its {most} instances at that load. Check its `target` and `min`."
-            )
-        }
-        Some((had, most)) => format!(" Its autoscaler came to {had} of its {most} instances."),
-        None if service.total.mostly_waits() && busy < 90 => {
-            return Some(format!(
-                "{} saturates first: it runs out of workers, which mostly wait for calls.",
-                service.name
-            ));
-        }
-        None => return Some(format!("{} saturates first.", service.name)),
-    };
-    let start = " The run begins with `instances`, so the time until more have started counts against the objective.";
-    let start = if has_settled { "" } else { start };
-    let is_short = service.slices.last().is_some_and(|last| last.down > 0);
-    let lost = if is_short { " Lost instances count among those as idle, and are not replaced." } else { "" };
-    Some(format!("{} saturates first.{autoscaler}{lost}{start}", service.name))
 }
 
 /// The command for the first run that fails.

@@ -1,0 +1,142 @@
+//! Why a capacity has its limit, in sentences. The command and the site say the same.
+
+use faultlab_core::engine::Share;
+use faultlab_core::engine::printable::count;
+use faultlab_ops::capacity::{Answer, Capacity, Trial};
+use faultlab_report::graph::{Cause, Effect, Numbers};
+
+/// Why the first run beyond the limit misses the objective, or the best run if all do.
+pub fn causes(findings: &Capacity, answer: &Answer) -> Vec<String> {
+    if let Some(best) = answer.best_failure() {
+        return reason(findings, best).into_iter().chain(imbalance(best)).collect();
+    }
+    let Some(trial) = answer.failing() else { return Vec::new() };
+    match other_cause(findings, trial) {
+        Some(cause) => vec![cause.text.clone()],
+        None => bottleneck(findings, trial).into_iter().chain(imbalance(trial)).collect(),
+    }
+}
+
+/// The cause of a failing run, if a setting was varied and the load is not to blame.
+pub fn other_cause<'t>(findings: &Capacity, trial: &'t Trial) -> Option<&'t Cause> {
+    trial.cause_other_than_load().filter(|_| findings.setting.key.is_some())
+}
+
+/// Why the limit may be less certain than its number looks.
+pub fn caveats(findings: &Capacity, answer: &Answer) -> Vec<String> {
+    let Some(trial) = answer.failing().filter(|_| answer.best_failure().is_none()) else { return Vec::new() };
+    let few = few_requests(trial).filter(|_| other_cause(findings, trial).is_none());
+    let burst = "One burst is enough to exceed a memory limit, so a longer run may find a stricter answer.";
+    let burst = trial.bottleneck().filter(|service| service.total.oom_kills > 0).map(|_| burst.to_owned());
+    [few, storm(trial), burst].into_iter().flatten().collect()
+}
+
+/// Why even the best run misses the objective.
+fn reason(findings: &Capacity, best: &Trial) -> Option<String> {
+    let graph = best.report.graph()?;
+    let cause = match best.cause() {
+        Some(first) if graph.saturated() == Some(&graph.nodes[first.service]) => return bottleneck(findings, best),
+        Some(cause) => &cause.text,
+        None => {
+            "No service is overloaded, so the objective asks for more than the times and error rates in the file allow."
+        }
+    };
+    Some(cause.to_owned())
+}
+
+fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<String> {
+    let service = trial.bottleneck()?;
+    let busy = service.peak_busy().as_ppm() / 10_000;
+    let graph = trial.report.graph()?;
+    let is_down = |cause: &&Cause| {
+        graph.nodes[cause.service].slices.last().is_some_and(|last| last.instances == 0)
+            && cause.effect == Effect::Failed
+    };
+    // Retries to a service that is gone may saturate its callers.
+    let gone = graph.causes.iter().find(is_down);
+    let limited = graph.limited().filter(|cause| graph.nodes[cause.service].name == service.name);
+    match gone.or(limited).or(trial.silent_cause().filter(|_| !service.is_full())) {
+        _ if gone.is_none() && graph.saturated().is_some_and(|saturated| saturated.name == service.name) => {}
+        Some(cause) => return Some(cause.text.clone()),
+        None if service.is_full() => {}
+        None if service.total.errors.overloaded > 0 => {
+            return Some(format!("{} turns down {}.", service.name, count(service.total.errors.overloaded, "request")));
+        }
+        None if busy < 90 && service.total.pool_waits * 20 > service.total.requests => {
+            return Some(format!("The callers of {} wait for the connections of their pools.", service.name));
+        }
+        None if busy < 90 => {
+            let name = &service.name;
+            return Some(match trial.limiting_queue() {
+                Some(queue) => {
+                    let occupied = service.total.occupied.as_ppm() / 10_000;
+                    format!("{name} does not keep up with {queue}, with {occupied}% of its workers in use.")
+                }
+                None if service.total.mostly_waits() => {
+                    format!("No service saturates yet. The workers of {name} mostly wait for calls.")
+                }
+                None => format!("No service saturates yet. {name} is up to {busy}% busy."),
+            });
+        }
+        None => {}
+    }
+    let has_settled = findings.has_settled(&service.name);
+    let autoscaler = match findings.autoscaler(trial) {
+        Some((had, most)) if had >= most => {
+            format!(" Its autoscaler reached its maximum of {}.", count(most, "instance"))
+        }
+        Some((had, most)) if has_settled => {
+            format!(
+                " Its autoscaler keeps only {had} of its {most} instances at that load. Check its `target` and `min`."
+            )
+        }
+        Some((had, most)) => format!(" Its autoscaler came to {had} of its {most} instances."),
+        None if service.total.mostly_waits() && busy < 90 => {
+            return Some(format!(
+                "{} saturates first: it runs out of workers, which mostly wait for calls.",
+                service.name
+            ));
+        }
+        None => return Some(format!("{} saturates first.", service.name)),
+    };
+    let start = " The run begins with `instances`, so the time until more have started counts against the objective.";
+    let start = if has_settled { "" } else { start };
+    let is_short = service.slices.last().is_some_and(|last| last.down > 0);
+    let lost = if is_short { " Lost instances count among those as idle, and are not replaced." } else { "" };
+    Some(format!("{} saturates first.{autoscaler}{lost}{start}", service.name))
+}
+
+/// More instances do not help a service whose load goes to few of them.
+fn imbalance(trial: &Trial) -> Option<String> {
+    let service = trial.bottleneck()?;
+    let sum = |share: fn(&Numbers) -> Share| service.slices.iter().map(|it| u64::from(share(it).as_ppm())).sum::<u64>();
+    let [fullest, mean] =
+        [sum(|it| it.fullest), sum(|it| it.occupied)].map(|sum| sum / service.slices.len().max(1) as u64 / 10_000);
+    (fullest >= 70 && fullest * 10 >= mean * 19).then(|| {
+        format!(
+            "Its fullest instance is {fullest}% in use, and the average one {mean}%. Check how requests are spread."
+        )
+    })
+}
+
+/// A warning if the bottleneck had so few requests that chance moves its load by a tenth.
+fn few_requests(trial: &Trial) -> Option<String> {
+    let service = trial.bottleneck().filter(|service| (1..400).contains(&service.total.requests))?;
+    let requests = service.total.requests;
+    Some(format!(
+        "{} got only {} in that run, so the limit may be off by {}%. A longer duration narrows that.",
+        service.name,
+        count(requests, "request"),
+        200 / requests.isqrt()
+    ))
+}
+
+/// A warning if a run ends in a storm of retries. Whether one begins is a matter of chance, and so of time.
+fn storm(trial: &Trial) -> Option<String> {
+    let is_storm = |last: &Numbers| last.retries * 2 > last.requests && last.errors.timeout * 2 > last.ended();
+    let service = trial.report.graph()?.services().iter().find(|it| it.slices.last().is_some_and(is_storm))?;
+    Some(format!(
+        "That run ends in a storm of retries to {}. One burst can start it, so leave a wide margin or add a retry `budget`.",
+        service.name
+    ))
+}
