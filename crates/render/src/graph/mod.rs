@@ -4,8 +4,9 @@ mod layout;
 
 pub(crate) use layout::{BOX, Layout};
 
+use faultlab_core::engine::Share;
 use faultlab_core::sim::names::family;
-use faultlab_report::graph::{CallGraph, Health, Kind};
+use faultlab_report::graph::{CallGraph, Effect, Health, Kind};
 use serde::Serialize;
 
 /// How loudly a service is drawn. Each tone has its own colour, border and sign.
@@ -23,10 +24,13 @@ pub(crate) enum Tone {
 
 impl Tone {
     pub(crate) fn of(graph: &CallGraph, node: usize, slice: usize) -> Self {
+        let cause = graph.causes.iter().find(|cause| cause.service == node);
         match graph.nodes[node].health[slice] {
             Health::Healthy => Self::Healthy,
             Health::Affected => Self::Affected,
-            _ if graph.causes.iter().any(|cause| cause.service == node) => Self::Cause,
+            // A limit that refuses only a batch job does what it is there for.
+            Health::Rejecting if cause.is_some_and(|cause| cause.effect == Effect::Background) => Self::Trouble,
+            _ if cause.is_some() => Self::Cause,
             _ => Self::Trouble,
         }
     }
@@ -37,12 +41,16 @@ pub(crate) fn caption(graph: &CallGraph, node: usize, slice: usize) -> String {
     let service = &graph.nodes[node];
     let numbers = &service.slices[slice];
     let failed = numbers.errors.sum();
+    let percent = |share: Share| (share.as_ppm() + 5_000) / 10_000;
+    let waiting = percent(numbers.occupied).saturating_sub(percent(numbers.busy));
     match service.health[slice] {
         Health::Affected if failed > 0 => format!("{}% failed", (failed * 100 / numbers.ended()).max(1)),
         Health::Healthy if failed > 0 => format!("{failed} failed"),
         Health::Healthy if service.kind == Kind::Users => "no failures".to_owned(),
         Health::Healthy if service.kind == Kind::Queue => format!("{} waiting", numbers.queue),
-        Health::Healthy => format!("{}% busy", (numbers.busy.as_ppm() + 5_000) / 10_000),
+        // Workers that wait for calls do no work, but they take no other request either.
+        Health::Healthy if waiting >= 50 => format!("{waiting}% wait for calls"),
+        Health::Healthy => format!("{}% busy", percent(numbers.busy)),
         health => health.word().to_owned(),
     }
 }

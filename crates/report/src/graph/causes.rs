@@ -127,7 +127,7 @@ pub(super) fn find(graph: &mut CallGraph) {
     graph.causes = causes.iter().filter(matters).enumerate().map(worded).collect();
 }
 
-fn relabel(graph: &mut CallGraph, node: usize, slices: Range<usize>, old: Health, new: Health) {
+pub(super) fn relabel(graph: &mut CallGraph, node: usize, slices: Range<usize>, old: Health, new: Health) {
     let health = &mut graph.nodes[node].health[slices];
     health.iter_mut().filter(|health| **health == old).for_each(|health| *health = new);
 }

@@ -4,7 +4,7 @@
 //! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
 use super::paths::{if_awaited, slowest_path, through_failing_caller, widest_path};
-use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, sentence};
+use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, causes, sentence};
 use crate::timeline::Interval;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
@@ -71,6 +71,7 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     for Ranked { cause, .. } in &mut all {
         take_phases(graph, cause, &evidence.suspects);
         add_hidden_phases(graph, cause, &evidence.suspects);
+        mark_slowed(graph, cause);
     }
     let worded = |(rank, it): (usize, Ranked)| Cause {
         text: sentence::of(graph, &it.cause, rank > 0 && it.is_doubtful),
@@ -189,6 +190,15 @@ fn take_phases(graph: &mut CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
     for phase in cause.phases.iter().filter(|phase| !phase.is_intermittent) {
         let health = &mut graph.nodes[cause.service].health[phase.slices.clone()];
         health.iter_mut().filter(|health| !health.is_trouble()).for_each(|health| *health = phase.health);
+    }
+}
+
+/// Those who were only slowed have no symptom of their own, and would look healthy.
+fn mark_slowed(graph: &mut CallGraph, cause: &Cause) {
+    for phase in cause.phases.iter().filter(|phase| cause.effect == Effect::Slowed && !phase.is_intermittent) {
+        for node in cause.path.iter().filter(|node| **node != cause.service) {
+            causes::relabel(graph, *node, phase.slices.clone(), Health::Healthy, Health::Affected);
+        }
     }
 }
 

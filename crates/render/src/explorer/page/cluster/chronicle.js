@@ -96,6 +96,8 @@ export class Chronicle {
     // What a node has just received need not be the reason for its new role: a leader is elected by a majority, not by the last vote.
     const role = all(WHAT.ROLE).at(-1);
     if (role !== undefined && run.what[begin] !== WHAT.START) return { text: S.becomes(nodeName(run, node), translated(nameOf(run, role))), tone: 'plain', node };
+    // A node that starts sends what it always does, and the names of these messages explain nothing.
+    if (run.what[begin] === WHAT.START) return { text: S.sentence(this.opening(begin), []), tone: 'plain', node };
     const effects = [
       ...all(WHAT.RETURN).slice(0, 1).map((at) => S.results[run.m[at]](quoted(textOf(run, at)))),
       ...this.sendings(all(WHAT.SEND)),
@@ -112,7 +114,9 @@ export class Chronicle {
     if (!fault || !(begins || run.what[row] === WHAT.FAULT_END)) return S.world(words(run, row));
     const pausing = fault.text.startsWith('pause ') ? this.model.lanes.filter(({ paused }) => paused.some((span) => (begins ? span.from : span.to) === run.time[row])) : [];
     if (pausing.length === 1) return (begins ? S.pauses : S.wakes)(nodeName(run, pausing[0].node));
-    if (!fault.text.startsWith('partition ')) return (begins ? S.faultBegins : S.faultEnds)(faultWords(fault.text, head.nodes));
+    const isPartition = (/** @type {{text: string}} */ { text }) => text.startsWith('partition ');
+    const staysSplit = !begins && this.model.faults.some((other) => isPartition(other) && other.from < run.time[row] && other.to > run.time[row]);
+    if (!isPartition(fault) || staysSplit) return (begins ? S.faultBegins : S.faultEnds)(faultWords(fault.text, head.nodes));
     return begins ? S.splits(fault.groups.map((group) => group.map((node) => nodeName(run, node)))) : S.heals;
   }
 

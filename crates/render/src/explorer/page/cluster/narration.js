@@ -20,6 +20,8 @@ export class Narration {
     this.tables = tables.filter(({ rows }) => rows.some(({ states }) => states.length > 0));
     /** @type {string} */
     this.pattern = model.head.pattern;
+    /** Whether the tables tell the state of the nodes. Raft has its logs for that, and a table only of requests, which stories show. */
+    this.showsNodes = this.tables.length > 0 && this.pattern !== 'raft';
     /** From this time on it knows nothing. */
     this.end = end;
     this.isShort = events.length <= FEW_SENTENCES;

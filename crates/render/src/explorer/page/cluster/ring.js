@@ -12,8 +12,10 @@ import { T } from '../text/strings.js';
 /** With more servers there is no room for labels, and links would make a grey disc. */
 const LABELLED = 10;
 const LINKED = 12;
+const FEW_CLIENTS = 3;
 /** If servers stand closer than this on the ring, their labels would lie under their neighbours. */
 const LABEL_WIDTH = 70;
+const LONGEST_LABEL = 128;
 /** In a smaller ring, long labels of neighbours would overlap. */
 const CRAMPED = 105;
 /** The gap between two sides, in places of servers. */
@@ -40,6 +42,7 @@ export class Ring {
     this.goals = this.homes;
     /** @type {Point} */
     this.centre = [0, 0];
+    this.width = 0;
     this.radius = 0;
     this.disc = 0;
     /** Whether labels have room to the left and to the right of the ring. */
@@ -57,6 +60,7 @@ export class Ring {
   /** @param {number} width @param {number} height @returns {Point} */
   resize(width, height) {
     const { servers, clients } = this.scene;
+    this.width = width;
     const beside = width > 1.25 * height;
     const room = clients.length === 0 ? 0 : beside ? 70 : 40;
     const [across, down] = beside ? [width - room, height] : [width, height - room];
@@ -69,10 +73,12 @@ export class Ring {
     this.centre = [width - across / 2, down / 2];
     this.isWide = across / 2 - this.radius > 175;
     for (const node of servers) this.targets[node].radius = this.disc;
-    const pitch = Math.min(48, ((beside ? height : width) - 40) / clients.length);
+    // A few clients are the actors of a story, and get more room than a crowd.
+    const areFew = clients.length <= FEW_CLIENTS;
+    const pitch = Math.min(areFew ? 88 : 48, ((beside ? height : width) - 40) / clients.length);
     clients.forEach((node, place) => {
       const offset = (place - (clients.length - 1) / 2) * pitch;
-      this.targets[node].radius = Math.max(1.5, Math.min(14, pitch / 2 - 2));
+      this.targets[node].radius = Math.max(1.5, Math.min(areFew ? (beside ? 21 : 16) : 14, pitch / 2 - 2));
       this.targets[node].point = beside ? [Math.max(38, this.centre[0] - this.radius - 215), height / 2 + offset] : [width / 2 + offset, height - 22];
     });
     for (const { element, radius, name, client } of this.targets) {
@@ -100,9 +106,12 @@ export class Ring {
       if (state.timer) this.timers.set(node, state.timer);
       const role = status.down ? T.down : [status.trouble || translated(status.role), status.paused && T.paused, ...status.impaired].filter(Boolean).join(', ');
       // Tables say the same in plainer words, and a trouble may need two lines.
-      const line = scene.narration.tables.length > 0 || status.trouble ? '' : oneLine(state.lines, this.isWide ? 22 : this.radius < CRAMPED ? 11 : 17);
+      const line = scene.narration.showsNodes || status.trouble ? '' : oneLine(state.lines, this.isWide ? 22 : this.radius < CRAMPED ? 11 : 17);
+      // A name that the disc cuts stands whole in the label. It need not be followed by a role that it contains.
+      const cut = target.element.firstElementChild?.textContent === target.name ? '' : target.name;
+      const title = [cut, cut.startsWith(role) ? '' : role].filter(Boolean).join(': ');
       const fill = status.trouble ? colours.palette.wrong : colours.roles.get(status.role) ?? colours.palette.roles.node;
-      const shown = [role, line, state.inbox, fill, labelled].join();
+      const shown = [title, role, line, state.inbox, fill, labelled].join();
       if (shown === target.shown) return;
       target.shown = shown;
       const { element } = target;
@@ -112,7 +121,7 @@ export class Ring {
       element.style.setProperty('--on-fill', inkOn(fill));
       element.querySelector('path')?.setAttribute('d', badge ? BADGES[badge] : '');
       const inbox = state.inbox > 1 ? [html('em', {}, T.cluster.waiting(state.inbox))] : [];
-      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, role === translated(target.name) ? '' : role), html('span', {}, line), ...inbox] : []));
+      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, title === translated(target.name) && !cut ? '' : title), html('span', {}, line), ...inbox] : []));
     });
   }
 
@@ -154,6 +163,11 @@ export class Ring {
       target.point = polar(this.centre, this.angles.size > 1 ? this.radius : 0, angle);
       const beside = this.isWide && Math.abs(Math.sin(angle)) > 0.7;
       target.element.dataset.label = beside ? (Math.sin(angle) > 0 ? 'right' : 'left') : Math.cos(angle) > 0.1 ? 'above' : 'below';
+      // Above or below a node at the side, a centred label would reach its neighbour, so it leans outwards.
+      const lean = beside || Math.abs(Math.sin(angle)) < 0.3 ? 0 : Math.sign(Math.sin(angle));
+      const room = lean > 0 ? this.width - target.point[0] : target.point[0];
+      target.element.dataset.lean = ['left', '', 'right'][lean + 1];
+      target.element.style.setProperty('--room', `${Math.min(LONGEST_LABEL, lean === 0 ? Infinity : room + this.disc / 2)}px`);
     }
     for (const { element, point } of this.targets) element.style.translate = `${point[0].toFixed(1)}px ${point[1].toFixed(1)}px`;
     this.walls = this.islands.length < 2 ? [] : this.wallsBetween();

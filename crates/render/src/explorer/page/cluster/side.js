@@ -1,7 +1,6 @@
 // What stands beside the cluster: the pattern's own picture, the state of a chosen node, and the key events.
 import { DrawingPicture } from './pictures/drawing.js';
 import { LogsPicture } from './pictures/logs.js';
-import { RequestsPicture } from './pictures/requests.js';
 import { ServicePicture } from './pictures/service.js';
 import { SlotsPicture } from './pictures/slots.js';
 import { TablesPicture } from './pictures/tables.js';
@@ -37,9 +36,9 @@ export class Side {
     const { scene, chronicle, colours, guide: { step, failing } } = this.view;
     const { pattern, summary } = scene.model.head;
     const hasPanels = summary.drawing?.panels.length > 0;
-    const hasTables = scene.narration.tables.length > 0;
+    const hasTables = scene.narration.showsNodes || (Boolean(step) && scene.narration.tables.length > 0);
     this.view.element.classList.toggle('has-drawing', hasPanels);
-    this.view.element.classList.toggle('has-tables', hasTables);
+    this.view.element.classList.toggle('has-tables', scene.narration.showsNodes);
     /** @type {{text: string}[]} */
     const causes = this.hasEvents && !step ? summary.graph?.causes.slice(0, 2) ?? [] : [];
     const hasEvents = this.hasEvents && !step && chronicle.keys.length > 0;
@@ -47,7 +46,6 @@ export class Side {
     this.element.hidden = !(hasEvents || service || causes.length > 0 || hasPanels || hasTables || pattern === 'raft' || pattern === 'shards' || this.chosen);
     const width = Math.max(240, this.element.clientWidth - 36);
     this.pictures = hasTables ? [new TablesPicture(scene.narration, colours.palette)] : [];
-    if (step && pattern === 'raft') this.pictures.push(new RequestsPicture(scene));
     if (hasPanels) this.pictures.push(new DrawingPicture(scene, colours.palette, width));
     else if (pattern === 'raft') this.pictures.push(new LogsPicture(scene, colours.palette, width));
     else if (pattern === 'shards') this.pictures.push(new SlotsPicture(scene, colours.palette));

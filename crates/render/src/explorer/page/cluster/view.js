@@ -217,8 +217,7 @@ export class ClusterView {
     // During play the sentence is about the past, and says when.
     const when = row === undefined || scene.model.run.time[row] === moment.time ? '' : `${inSeconds(scene.model.run.time[row], 1e6)} `;
     if (this.sentence.textContent !== when + text) this.sentence.replaceChildren(html('span', {}, html('time', {}, when), text));
-    const { look = null, service = null } = this.guide.step?.caption ?? {};
-    const pointed = this.stage.layout.targets.findLast(({ name }) => name === (look ?? service));
+    const pointed = this.stage.layout.targets.findLast(({ name }) => name === this.guide.step?.caption.look);
     for (const target of this.stage.layout.targets) {
       target.element.classList.toggle('is-acting', pointed ? target === pointed : stepped && target.members.includes(node));
     }

@@ -28,3 +28,8 @@ export function button(text, attributes, act) {
   element.addEventListener('click', act);
   return element;
 }
+
+/** A text in which backticks enclose code. @param {string} text */
+export function withCode(text) {
+  return text.split('`').map((part, index) => (index % 2 === 1 ? html('code', {}, part) : part));
+}

@@ -1,4 +1,5 @@
 // The run as a whole: what it is about, its properties, what was counted.
+import { withCode } from '../graph/elements.js';
 import { fill, h } from './dom.js';
 import { isHindsight } from '../run/causality.js';
 import { grouped, moment, span } from '../run/numbers.js';
@@ -14,7 +15,7 @@ export function showRun(parent, page) {
   const { summary } = head;
   fill(parent,
     page.models.length > 1 ? h('h2', {}, `${T.sides[page.store.view.active]}: ${head.title}`) : head.about && h('h2', {}, T.about),
-    head.about && h('p.about', {}, marked(unwrapped(translated(head.about)))),
+    head.about && h('p.about', {}, withCode(unwrapped(translated(head.about)))),
     ...variants(page.models.length > 1 ? [] : summary.variants ?? []),
     ...operations(summary.operations),
     ...properties(page, summary.properties ?? []),
@@ -33,11 +34,6 @@ function variants(others) {
 /** Lines of a paragraph joined: they were broken for a file. */
 function unwrapped(text) {
   return text.trim().replace(/([^\n])\n(?!\n)/g, '$1 ');
-}
-
-/** What stands between backquotes is code. */
-function marked(text) {
-  return text.split('`').map((part, place) => (place % 2 === 1 ? h('code', {}, part) : part));
 }
 
 /**
@@ -72,10 +68,10 @@ function property(page, { name, claim, standing, status, at_ns: at, record, seen
   const look = broken && status === 'met' ? 'demonstrated' : status;
   return h('div.property', {},
     h('div.head', {}, h('b', {}, name), h('span.standing', { class: untested && status === 'met' ? 'ignored' : look }, word)),
-    h('div.muted.small', {}, marked(translated(claim))),
-    untested && h('div.small', {}, marked(recognised('violations', untested))),
+    h('div.muted.small', {}, withCode(translated(claim))),
+    untested && h('div.small', {}, withCode(recognised('violations', untested))),
     seen && h('div.small', {}, T.seen(recognised('violations', seen))),
-    blamed.map((weak) => h('div.small', {}, marked(blameWords(weak)))),
+    blamed.map((weak) => h('div.small', {}, withCode(blameWords(weak)))),
     row !== NONE && h('button.linklike', { onclick: () => page.showViolation(row) }, isHindsight(page.model.run, row) ? T.showAll : T.showBreak));
 }
 

@@ -14,9 +14,11 @@ export function named(text, nodes) {
 export function faultWords(text, nodes) {
   const list = (some) => some.map((node) => node.name).join(' ');
   const [all, servers] = [list(nodes), list(nodes.filter((node) => !node.client))];
-  if (servers.split(' ').length < 3 || !text.includes(servers)) return recognised('faults', text);
-  return recognised('faults', text).replace(`${all} -> ${all}`, T.allLinks).replaceAll(all, T.allNodes)
-    .replaceAll(servers, T.allServers).replace(`${T.allServers} (${T.allServers})`, T.allServers);
+  let said = recognised('faults', text).replace(`${all} -> ${all}`, T.allLinks);
+  if (servers.split(' ').length >= 3 && text.includes(servers)) {
+    said = said.replaceAll(all, T.allNodes).replaceAll(servers, T.allServers).replace(`${T.allServers} (${T.allServers})`, T.allServers);
+  }
+  return said.replace(' <-> ', ' ↔ ').replace(' -> ', ' → ');
 }
 
 /** A record's text, with names. @param {import('./decode.js').Run} run @param {number} row */

@@ -17,6 +17,10 @@ const LETTER = 6.4;
 const TOP = 20;
 const BOTTOM = 22;
 const RIGHT = 14;
+/** So few dots are drawn larger. */
+const FEW_DOTS = 20;
+/** The units of a time axis, in seconds, the greatest first. @type {[number, string][]} */
+const TIME_UNITS = [[86_400, 'd'], [3_600, 'h'], [60, 'min'], [1, 's'], [1e-3, 'ms']];
 
 export class DrawingPicture {
   /** @param {import('../scene.js').Scene} scene @param {import('../pen.js').Palette} palette @param {number} width */
@@ -96,7 +100,7 @@ export class DrawingPicture {
       line: () => [stroke(`M${rounded.join('L')}`, 1.8)],
       steps: () => [stroke(`M${rounded[0]}${rounded.map(([across, up]) => `H${across}V${up}`).join('')}`, 1.8)],
       link: () => [stroke(`M${rounded.join('L')}`, 1)],
-      dots: () => [stroke(rounded.map((point) => `M${point}h0`).join(''), 3)],
+      dots: () => [stroke(rounded.map((point) => `M${point}h0`).join(''), points.length > FEW_DOTS ? 3 : 6)],
       band: () => [svg('path', { d: `M${rounded.join('L')}z`, fill: colour, 'fill-opacity': opacity === 100 ? 0.25 : 1 })],
       bar: () => (y === toY ? box(Math.min(x, toX), y - thick / 2, Math.abs(toX - x), thick) : box(Math.min(x, toX), Math.min(y, toY), Math.abs(toX - x), Math.abs(toY - y))),
       box: () => box(x - wide / 2, y - thick / 2, wide, thick),
@@ -128,6 +132,11 @@ function scale({ kind, min, max }, from, to) {
 function ticks({ kind, names, min, max }, count) {
   if (kind === 'hidden' || !(max > min)) return [];
   if (kind === 'names') return names.map((text, value) => ({ value, text })).filter(({ value }) => value % Math.ceil(names.length / count) === 0);
+  if (kind === 'time') {
+    const [seconds, unit] = TIME_UNITS.find(([length]) => max - min >= 3 * length) ?? [1e-6, 'µs'];
+    const round = ticks({ kind: 'numbers', title: '', names, min: min / seconds, max: max / seconds }, count);
+    return round.map(({ value }) => ({ value: value * seconds, text: `${Number(value.toPrecision(9))} ${unit}` }));
+  }
   const isLogarithmic = kind === 'logarithmic' && max / min >= 20;
   const [low, high] = isLogarithmic ? [Math.log10(min), Math.log10(max)] : [min, max];
   const rough = Math.max((high - low) / Math.max(2, count), isLogarithmic ? 1 : 0);
@@ -137,6 +146,6 @@ function ticks({ kind, names, min, max }, count) {
   return Array.from({ length: Math.floor(high / step + 1e-9) - first + 1 }, (_, place) => {
     const value = isLogarithmic ? 10 ** ((first + place) * step) : (first + place) * step + 0;
     const text = value !== 0 && (Math.abs(value) < 1e-3 || Math.abs(value) >= 1e6) ? Number(value.toPrecision(3)).toExponential() : amount(value);
-    return { value, text: kind === 'time' ? `${Number(value.toPrecision(9))} s` : text };
+    return { value, text };
   });
 }

@@ -1,11 +1,16 @@
 // The charts of the service that a caption is about, up to the playhead.
-import { serviceOf } from '../story/moments.js';
 import { charts } from '../../graph/charts.js';
 import { slices } from '../../graph/data.js';
 import { html } from '../../graph/elements.js';
 
 /** The chart that shows each number of a caption's condition. @type {Record<string, string>} */
 const CHARTS = { requests: 'requests', failed: 'requests', p99: 'latency', busy: 'busy', queue: 'queue', instances: 'instances' };
+
+/** @param {import('../../graph/data.js').Graph} graph @param {import('../story/moments.js').Caption} caption */
+function serviceOf(graph, { service }) {
+  // The users come first. A service may have their name too.
+  return service === null ? 0 : graph.nodes.findLastIndex(({ name }) => name === service);
+}
 
 export class ServicePicture {
   /**
@@ -18,7 +23,7 @@ export class ServicePicture {
     const same = failing ? serviceOf(failing, caption) : -1;
     const before = failing && same >= 0 ? charts(failing, { slice: 0, node: same }) : [];
     this.tops = Object.fromEntries(before.map(({ dataset }) => [dataset.chart, Number(dataset.top)]));
-    this.wanted = [...new Set([...Object.keys(caption.when).map((number) => CHARTS[number]), 'requests', 'latency'])];
+    this.wanted = [...new Set([...caption.numbers.map((number) => CHARTS[number]), 'requests', 'latency'])];
     this.element = html('section', { class: 'cv-charts' });
     this.slice = -1;
   }

@@ -1,6 +1,6 @@
 // Leads a reader through a story: one caption at a time, and at the end the cure.
 import { stepsOf } from './moments.js';
-import { button, html, set } from '../../graph/elements.js';
+import { button, html, set, withCode } from '../../graph/elements.js';
 import { translated } from '../../text/gettext.js';
 import { T } from '../../text/strings.js';
 
@@ -47,15 +47,13 @@ export class Guide {
 
   /** Finds the steps of the view's run, and offers its story if it has one. */
   offer() {
-    const found = this.story ? stepsOf(this.view.scene, this.story) : { steps: [] };
-    this.steps = 'steps' in found ? found.steps : [];
+    this.steps = this.story ? stepsOf(this.view.scene, this.story) : [];
     this.place = 0;
     this.element.hidden = !this.story;
     this.release();
-    if (!('misfit' in found)) return;
-    // Captions that a changed scenario has made false are worse than none.
-    const { place, lacks, name } = found.misfit;
-    this.say(lacks === 'name' ? T.story.noName(place + 1, name) : T.story.noMoment(place + 1), 'fault');
+    if (!this.story?.misfit) return;
+    const { index, name } = this.story.misfit;
+    this.say(name === null ? T.story.noMoment(index + 1) : T.story.noName(index + 1, name), 'fault');
   }
 
   /** The same, and begins it. @param {boolean} [atTheEnd] */
@@ -101,10 +99,10 @@ export class Guide {
 
   /** @param {number} place @param {boolean} glides */
   show(place, glides) {
-    const { caption, moment, isEvent, isHarm } = this.steps[place];
+    const { caption, moment, isEvent } = this.steps[place];
     this.place = place;
     this.leads = true;
-    const isTheFailure = !this.failing && (isHarm || (place === this.steps.length - 1 && Boolean(this.story?.cure)));
+    const isTheFailure = !this.failing && (caption.is_harm || (place === this.steps.length - 1 && Boolean(this.story?.cure)));
     this.say(translated(caption.say), isTheFailure ? 'broken' : this.failing ? 'cured' : 'plain');
     this.label();
     this.view.goTo(moment, isEvent, glides);
@@ -118,10 +116,10 @@ export class Guide {
     this.view.reset();
   }
 
-  /** What stands between backticks is code. @param {string} text @param {string} tone */
+  /** @param {string} text @param {string} tone */
   say(text, tone) {
     set(this.element, { 'data-tone': tone });
-    this.caption.replaceChildren(...text.split('`').map((part, place) => (place % 2 === 1 ? html('code', {}, part) : part)));
+    this.caption.replaceChildren(...withCode(text));
   }
 
   /** Names the step and the buttons. */
