@@ -4,8 +4,8 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
-import { chromium } from 'playwright-core';
 import { parse } from 'smol-toml';
+import { launch } from '../generator/browser.js';
 import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { addService, connect, deletePart, disconnect, put, rename } from '../web/architecture/edits.js';
@@ -135,6 +135,11 @@ test('renaming and deleting leave faults and variants that the simulator accepts
   command('run', deleted, '--set', 'duration=1s');
 });
 
+test('deleting a service keeps the fault that also strikes another', () => {
+  const faults = '[[fault]]\nat = "1s"\ncrash = ["b", "c"]\n[[fault]]\nat = "1s"\npause = ["b-1", "b-2"]\n[[fault]]\nat = "2s"\npartition = ["b", "c"]\n';
+  assert.deepEqual(parse(deletePart(new System(`config.services = { b = { instances = 2 }, c = {} }\n${faults}`), 'b')).fault.map(({ crash }) => crash), [['c']]);
+});
+
 let browser;
 let server;
 after(async () => {
@@ -144,7 +149,7 @@ after(async () => {
 
 async function open(t, address, options = {}) {
   server ??= await serve();
-  browser ??= await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  browser ??= await launch();
   const context = await browser.newContext({ viewport: { width: 1360, height: 820 }, reducedMotion: 'reduce', ...options });
   const page = await context.newPage();
   const errors = [];
@@ -166,14 +171,16 @@ const textOf = (page) => page.evaluate(() => window.architecture.editor.text);
 async function assertRankedAsByCommand(page) {
   await page.waitForFunction(() => window.architecture.analysis.ranked);
   const printed = command('impact', await textOf(page), '--cures', '0', '--verbose');
-  const expected = Array.from(printed.matchAll(/^(\S+ \(.*?\))((?: +~?[\d.]+%?){4})/gm), ([, label, cells]) => [label, ...cells.trim().split(/ +/)]);
+  const rows = printed.matchAll(/^(\S+ \(.*?\))((?: +~?[\d.]+%?){4}).*((?:\n {2}requests to .*)*)/gm);
+  // The command prints 0 for an endpoint that does not stand out, where the page leaves the cell empty.
+  const expected = Array.from(rows, ([, label, cells, parts]) => [label, ...cells.trim().split(/ +/), ...parts.match(/~?[\d.]+%/g) ?? []]);
   const shown = await page.locator('.rows summary.cells').evaluateAll((rows) => rows.map((row) => [
     `${row.querySelector('b').textContent} (${row.querySelector('small').textContent})`, ...[...row.querySelectorAll('[data-level]')].map((cell) => cell.lastChild.textContent),
   ]));
   assert.ok(expected.length > 0);
   assert.deepEqual(shown, expected);
   const points = /Single points of failure: (.*)/.exec(printed)[1].replace(/ \(.*?\)/g, '').split(', ').filter((name) => name !== 'none');
-  assert.deepEqual((await page.locator('#verdict button').allTextContents()).map((text) => text.replace(/^if (\S+).*/, '$1')), points);
+  assert.deepEqual((await page.locator('#verdict button').allTextContents()).map((text) => /^(?:if )?(\S+)/.exec(text)[1]), points);
 }
 
 test('the page ranks as the command does, plays a row, applies a cure, and finds the capacity', async (t) => {
@@ -203,6 +210,36 @@ test('the page ranks as the command does, plays a row, applies a cure, and finds
   await assertRankedAsByCommand(page);
   await page.locator('.notice').getByRole('button', { name: 'Undo' }).click();
   assert.equal(await textOf(page), text);
+});
+
+test('the loss of one endpoint stands apart from that of all requests, and the capacity has the command\'s reason', async (t) => {
+  const services = 'a = { instances = 2, time = "50ms", endpoints = { home = {}, pay = { calls = ["bank"] } } }\nbank = {}';
+  const text = `${HEAD}[config.services]\n${services}\n[workload]\npace = { rate = "20/s" }\nask = { "a/home" = 9, "a/pay" = 1 }\n`;
+  const page = await open(t, linkTo(text));
+  await assertRankedAsByCommand(page);
+  await verdict(page, 'bank (for a/pay)');
+  await box(page, '*').click();
+  await page.getByLabel('Latency (p99)').fill('20ms');
+  // One click both ends the typing and selects.
+  await box(page, 'bank').click();
+  await page.locator('#form h2:text-is("bank")').waitFor();
+  assert.equal(parse(await textOf(page)).expect.latency_p99, '<= 20ms');
+  await press(page, 'Find the capacity');
+  await page.locator('dialog', { hasText: 'No service is overloaded' }).waitFor();
+  assert.doesNotMatch(await page.locator('dialog').textContent(), /saturates/);
+});
+
+test('a form shows what the text means, also for a table and for a line that changes two calls', async (t) => {
+  const services = 'a = { calls = ["b", { to = "c", breaker = { failures = 3, rest = "2s" } }, "b"] }\nb = {}\nc = {}';
+  const page = await open(t, linkTo(`${HEAD}[config.services]\n${services}\n[[change]]\nconfig.services.a.calls.b = { timeout = "200ms" }\n`));
+  await box(page, 'a').click();
+  await press(page, '→ c');
+  assert.ok(await page.getByLabel('Circuit breaker').isChecked());
+  await press(page, 'Edit a');
+  await press(page, '→ b');
+  await page.getByLabel('Timeout').first().fill('50ms');
+  await page.keyboard.press('Enter');
+  assert.equal(await page.getByLabel('Timeout').last().inputValue(), '50ms');
 });
 
 test('a system is drawn by drag and by form, follows its text, and is kept', async (t) => {

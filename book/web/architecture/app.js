@@ -17,7 +17,7 @@ import { addService, connect, freeName } from './edits.js';
 import { BLANK, EXAMPLE } from './examples.js';
 import { Form } from './forms.js';
 import { RankingView } from './ranking.js';
-import { System } from './system.js';
+import { System, USERS } from './system.js';
 import { verdictOf } from './verdict.js';
 
 /** @import { Selection } from './drawing.js' */
@@ -29,13 +29,19 @@ const DELAY = { typing: 600, edit: 150 };
 const MOST_UNASKED = 40;
 /** With more, the drawing also takes the room of the text. */
 const MOST_BESIDE_TEXT = 10;
+/** How many of the fields that an import has ignored its notice names. */
+const MOST_IGNORED = 5;
 const ZOOM = 1.25;
+/** Each worker repeats the runs without a fault, and has its own memory. */
+const MOST_WORKERS = 8;
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 export class Architecture {
   /** It ranks and imports. */
   simulator = new Simulator();
+  /** One for each core, to share the runs of a ranking. */
+  #rankers = [this.simulator, ...Array.from({ length: Math.min(navigator.hardwareConcurrency, MOST_WORKERS) - 1 }, () => new Simulator())];
   /** It does what must not wait for a ranking. */
   #second = new Simulator();
   notices = new Notices();
@@ -71,7 +77,7 @@ export class Architecture {
       resume: () => this.#showStart(false),
       undo: () => this.editor.undo(),
       redo: () => this.editor.redo(),
-      share: () => this.attempt(() => share(this.editor.text)),
+      share: () => this.attempt(() => share(this.editor.text, this.#lasts.value)),
       capacity: () => this.system && capacity(this.#second, this.system),
       add: () => this.#add(),
       smaller: () => this.drawing.zoom(1 / ZOOM),
@@ -79,7 +85,13 @@ export class Architecture {
       stop: () => this.analysis.stop(),
     };
     for (const [id, act] of Object.entries(actions)) part(id).addEventListener('click', act);
-    this.#lasts.addEventListener('change', () => this.#follow(0));
+    this.#lasts.value = new URLSearchParams(location.search).get('for') ?? '';
+    if (this.#lasts.selectedIndex < 0) this.#lasts.value = '';
+    this.#lasts.addEventListener('change', () => {
+      // In the address, it outlives a reload and is part of a shared link.
+      history.replaceState(null, '', `${location.pathname}${this.#lasts.value && `?for=${this.#lasts.value}`}${location.hash}`);
+      this.#follow(0);
+    });
     document.addEventListener('keydown', (event) => this.#press(event));
     window.addEventListener('hashchange', () => location.reload());
   }
@@ -125,9 +137,12 @@ export class Architecture {
   }
 
   /** @param {import('../simulator/types.js').Imported} imported */
-  #imported({ services, notes, guesses }) {
+  #imported({ services, notes, guesses, ignored }) {
     const guessed = guesses.length > 0 ? [t`Guessed: ${guesses.join('; ')}.`] : [];
-    this.notices.show(guesses.length > 0 ? 'doubt' : 'plain', [WORDS.files.imported(services, 0), ...guessed, ...notes].join(' '));
+    const names = [...new Set(ignored)];
+    const few = [...names.slice(0, MOST_IGNORED), ...(names.length > MOST_IGNORED ? ['…'] : [])].join(', ');
+    const doubts = [...guessed, ...(few ? [t`Ignored: ${few}. The end of the text has their files and lines.`] : [])];
+    this.notices.show(doubts.length > 0 ? 'doubt' : 'plain', [WORDS.files.imported(services, 0), ...doubts, ...notes].join(' '));
   }
 
   /** Returns whether it could. @param {(system: System) => string} change @param {Selection} [selection] What is selected afterwards. */
@@ -150,6 +165,27 @@ export class Architecture {
     this.#isByField = true;
     this.edit(change);
     this.#isByField = false;
+    if (!this.system || !this.selection) return;
+    // One line of the text may stand for several fields. The form stays, since a click on it may have begun.
+    const fresh = html('div', {}, ...new Form(this, this.system).contents(this.selection)).querySelectorAll('input');
+    for (const { name, value, checked, placeholder } of fresh) {
+      for (const input of part('form').querySelectorAll(`input[name="${CSS.escape(name)}"]`)) Object.assign(input, { value, checked, placeholder });
+    }
+  }
+
+  /** Removes something, and says what else has changed with it. @param {(system: System) => string} change */
+  remove(change) {
+    const before = this.system;
+    this.deselect();
+    if (!before || !this.edit(change) || !this.system) return;
+    const entries = (/** @type {System} */ { calls }) => calls.filter(({ from }) => from === USERS).map(({ to }) => to);
+    const faults = (/** @type {System} */ system) => [system.get('fault') ?? []].flat().length;
+    const exposed = entries(this.system).filter((name) => !entries(before).includes(name));
+    const news = [
+      ...(exposed.length > 0 ? [t`Nothing calls ${exposed.join(', ')} now, so the users’ requests go there too.`] : []),
+      ...(faults(this.system) < faults(before) ? [t`The faults that named it were deleted too.`] : []),
+    ];
+    if (news.length > 0) this.notices.show('doubt', news.join(' '), [t`Undo`, () => this.editor.undo()]);
   }
 
   /** @param {string} from @param {string} [to] Without it, a new service is called. */
@@ -230,7 +266,7 @@ export class Architecture {
 
   /** @param {string} text @param {string} [lasts] @returns {Analysis} */
   #analysisOf(text, lasts) {
-    const analysis = new Analysis(this.simulator, text, lasts, () => {
+    const analysis = new Analysis(this.#rankers, text, lasts, () => {
       if (analysis !== this.analysis) return;
       if (analysis.phase !== 'ranking' || analysis.progress === 0) this.editor.mark(analysis.refusal?.mistakes ?? []);
       this.#show();
@@ -268,7 +304,7 @@ export class Architecture {
     part('progress').hidden = !isRunning;
     if (phase === 'ranking') set(part('progress'), { value: analysis.progress });
     else part('progress').removeAttribute('value');
-    part('doing').textContent = { waiting: '', ranking: t`Ranking…`, curing: t`Trying cures…`, done: t`Cures were not tried to the end: ${refusal?.message}` }[phase];
+    part('doing').textContent = { waiting: '', ranking: t`Ranking…`, curing: t`Trying cures…`, done: refusal ? t`Cures were not tried to the end: ${refusal.message}` : '' }[phase];
   }
 
   /** @param {KeyboardEvent} event */

@@ -1,12 +1,12 @@
 // What opens in front of the page: a failure that plays, the capacity, and a link to share.
-import { writeLink } from '../playground/link.js';
+import { afterName } from '../../../crates/render/src/explorer/page/graph/words.js';
 import { showDialog } from '../playground/notices.js';
+import { linkTo, showShared } from '../playground/share.js';
 import { WORDS } from '../playground/strings.js';
-import { ClusterView, button, html, modelOf, prefersStill } from '../shell/explorer.js';
-import { t } from '../shell/language.js';
-import { Refusal, site } from '../simulator/client.js';
+import { ClusterView, html, modelOf, prefersStill, withCode } from '../shell/explorer.js';
+import { recognised, t } from '../shell/language.js';
 import { PATIENCE } from './analysis.js';
-import { reasons, withCode } from './dom.js';
+import { reasons } from './dom.js';
 import { keysOf } from './system.js';
 
 /** @import { Simulator } from '../simulator/client.js' */
@@ -24,17 +24,10 @@ async function workInDialog(name, title, work) {
   await work(body, closed.signal).catch((error) => body.replaceChildren(...reasons(error)));
 }
 
-/** The address of a page of the site that opens a text. @param {string} page @param {string} text */
-export async function linkTo(page, text) {
-  return new URL(`${page}#${await writeLink({ text, version: (await site()).version, digest: '', at: 0 })}`, location.href).href;
-}
-
 /** @param {Simulator} simulator @param {Source} source @param {string} title @param {boolean} dark */
 export function replay(simulator, source, title, dark) {
   return workInDialog('replay', title, async (body, signal) => {
-    const { block, summary } = await simulator.run(source, { block: true, signal, patience: PATIENCE });
-    if (!block) throw new Refusal('crash', summary.properties[0].seen ?? '', t`a run that panics has no picture`);
-    const model = await modelOf(block);
+    const model = await modelOf(await simulator.block(source, { signal, patience: PATIENCE }));
     if (signal.aborted) return;
     const view = new ClusterView(model, { dark, speed: 1 });
     view.controls.speed.value = '1';
@@ -48,7 +41,7 @@ export function replay(simulator, source, title, dark) {
 /** One seed gives a first answer in a third of the time. @param {Simulator} simulator @param {import('./system.js').System} system */
 export function capacity(simulator, system) {
   const set = keysOf(system.get('expect')).length > 0 ? [] : USUAL_OBJECTIVE;
-  const bounds = keysOf(system.get('expect')).filter((name) => typeof system.get('expect', name) === 'string').map((name) => `\`${name} ${system.get('expect', name)}\``).join(', ');
+  const bounds = keysOf(system.get('expect')).filter((name) => typeof system.get('expect', name) === 'string').map((name) => `\`${name} ${String(system.get('expect', name)).replace(/^\s*(?=\d)/, '= ')}\``).join(', ');
   const objective = set.length > 0 ? t`Assumed objective: 99.9% of the requests succeed, and p99 is at most 300 ms. Select the users to set your own.` : t`Objective: ${bounds}.`;
   return workInDialog('capacity', t`How much load does it take?`, async (body, signal) => {
     const head = html('p', { class: 'small' }, ...withCode(objective));
@@ -81,34 +74,30 @@ function limits({ without_faults: healthy, with_faults: faulty, recovery, notes 
   ];
 }
 
+/** A cause from the call graph, or sentences of `results/limit.rs`, in the reader's language. @param {string} text */
+function explanation(text) {
+  const cause = text.split(' ')[0] + afterName(text);
+  return cause === text ? text.split(/(?<=\.) /).map((sentence) => recognised('narration of impact', sentence)).join(' ') : cause;
+}
+
 /** @param {string} title @param {string} answer @param {Limit} limit */
-function section(title, answer, { interval, seeds, saturates, relief, warnings = [], refused, cut_short_at: cutShort, overload }) {
+function section(title, answer, { interval, seeds, causes = [], caveats = [], relief, warnings = [], refused, cut_short_at: cutShort, overload }) {
   const lines = [
     interval && seeds.length > 1 && t`${seeds.filter(({ limit }) => limit !== null).length} of ${seeds.length} seeds found a limit: ${rate(interval[0])} to ${rate(interval[1])}.`,
     overload && t`The overload was ${rate(overload)}.`,
-    saturates && t`${saturates} saturates first.`,
+    ...causes.map(explanation),
     relief?.changes.length && t`A run at ${rate(relief.at)} meets the objective with \`${relief.changes.join(', ')}\`.`,
     refused && t`The search ends before ${rate(refused.value)}: ${refused.reason}.`,
     cutShort && t`The search is not complete: at ${rate(cutShort)} a run reached its limit of events.`,
+    ...caveats.map(explanation),
     ...warnings,
   ];
   return html('section', {}, html('h3', {}, title), html('strong', {}, answer), ...lines.flatMap((line) => (line ? [html('p', {}, ...withCode(line))] : [])));
 }
 
-/** @param {string} text */
-export async function share(text) {
-  const words = WORDS.share;
-  const [here, playground] = await Promise.all(['architecture.html', 'playground.html'].map((page) => linkTo(page, text).catch(() => '')));
-  const link = html('input', { readonly: '', value: here, 'aria-label': words.linkLabel });
-  const copy = button(words.copy, { class: 'button primary', autofocus: '' }, async () => {
-    link.select();
-    if (await navigator.clipboard?.writeText(here).then(() => true, () => false)) copy.textContent = words.copied;
-  });
-  const file = URL.createObjectURL(new Blob([text], { type: 'application/toml' }));
-  showDialog('share', t`Share this system`,
-    ...(here ? [html('p', {}, words.link), html('div', { class: 'row' }, link, copy)] : [html('p', {}, words.large)]),
-    html('p', {}, words.repeat),
-    html('div', { class: 'row' }, html('pre', {}, `faultlab impact ${WORDS.file}`), html('a', { class: 'button', href: file, download: WORDS.file }, words.download)),
-    html('p', {}, playground && html('a', { href: playground }, t`Open it in the playground`)),
-  ).addEventListener('close', () => URL.revokeObjectURL(file));
+/** @param {string} text @param {string} lasts Empty for the usual length of failures. */
+export async function share(text, lasts) {
+  const [address, playground] = await Promise.all([`architecture.html${location.search}`, 'playground.html'].map((page) => linkTo(page, text).catch(() => '')));
+  const elsewhere = html('p', {}, playground && html('a', { href: playground }, t`Open it in the playground`));
+  showShared({ title: t`Share this system`, address, text, command: `faultlab impact ${WORDS.file}${lasts && ` --for ${lasts}`}` }, elsewhere);
 }

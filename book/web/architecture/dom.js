@@ -1,5 +1,5 @@
 // Ways to draw again without taking the focus, or a click that has begun, from the reader.
-import { html } from '../shell/explorer.js';
+import { html, withCode } from '../shell/explorer.js';
 
 /** Replaces the children, and gives the focus to the element with the same `name`. @param {HTMLElement} parent @param {(Node | string)[]} children */
 export function refill(parent, children) {
@@ -23,9 +23,6 @@ export function arrange(parent, children) {
   for (const old of [...parent.children]) if (!children.includes(/** @type {HTMLElement} */ (old))) old.remove();
   children.forEach((child, position) => parent.children[position] === child || parent.insertBefore(child, parent.children[position] ?? null));
 }
-
-/** A text in which backticks enclose code. @param {string} text */
-export const withCode = (text) => text.split('`').map((part, position) => (position % 2 === 1 ? html('code', {}, part) : part));
 
 /** Why something did not work. @param {{ message: string, help?: string }} refusal */
 export function reasons({ message, help = '' }) {

@@ -3,7 +3,7 @@ import { html, set, svg } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { refill, showOnce } from './dom.js';
 import { BOX, curve, layOut } from './layout.js';
-import { cell, counted, greatest, levelOf, partOf } from './losses.js';
+import { cell, counted, greatest, leadingPart, levelOf, outcome, partOf } from './losses.js';
 import { USERS } from './system.js';
 
 /**
@@ -158,11 +158,14 @@ export class Drawing {
     const box = this.#boxes.get(name) ?? html('button');
     const instances = Number(system.get(...path, 'instances') ?? 1);
     const loss = one ?? all;
-    const level = isSinglePoint ? 'high' : loss && levelOf(loss);
-    set(box, { 'data-kind': kind, 'data-level': level ?? '', 'data-copies': Math.min(instances, 3), 'aria-pressed': String(isSelected), title: nameOf(name) });
+    const level = loss && levelOf(loss);
+    set(box, { 'data-kind': kind, 'data-level': level ?? '', 'data-copies': Math.min(instances, 3), 'aria-pressed': String(isSelected), title: loss ? `${name}: ${outcome(loss)}` : nameOf(name) });
     const rate = system.get('workload', 'curve') ? '' : system.get('workload', 'pace', 'rate') ?? '';
     const plain = { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
-    const chip = (/** @type {string} */ text, /** @type {Loss} */ cost) => html('span', { 'data-level': levelOf(cost) }, text);
+    const chip = (/** @type {string} */ text, /** @type {Loss} */ cost) => {
+      const part = leadingPart(cost)?.name;
+      return html('span', { 'data-level': levelOf(cost) }, part ? t`${text} of ${part}` : text);
+    };
     showOnce(box, [plain, instances, one, all, isSinglePoint], () => [
       html('b', {}, nameOf(name), ...(loss && instances > 1 ? [' ', html('small', {}, `×${instances}`)] : [])), ' ',
       html('span', { class: 'costs' }, ...(one ? [chip(cell(one), one), ' '] : []), ...(all ? [chip(t`all ${cell(all)}`, all)] : []), loss ? '' : plain),

@@ -7,6 +7,9 @@ import { entriesOf, isTable, read, remove, rewrite, valueAt, write } from './tom
 /** The tables in which any string may name a service or one of its instances. */
 const SELECTORS = ['fault', 'nemesis', 'network', 'regions', 'operation'];
 
+/** The keys of faults whose list strikes each node alone. In other lists, such as the sides of a partition, each place has its meaning. */
+const TARGET_LISTS = ['crash', 'pause', 'who'];
+
 /** A path without the `[[change]]` or variant that it is in. @param {Path} path */
 const inScenario = (path) => (['change', 'variants'].includes(String(path[0])) ? path.slice(2) : path);
 
@@ -76,7 +79,7 @@ function isNameKey(path) {
 
 /**
  * If the string at a path names this service, an endpoint or an instance of it: what cannot stay without the service.
- * @param {System} system @param {string} name @param {Path} path @param {string} value @returns {Path | undefined}
+ * @param {Pick<System, 'parts' | 'written'>} system @param {string} name @param {Path} path @param {string} value @returns {Path | undefined}
  */
 function dependant(system, name, path, value) {
   const own = inScenario(path);
@@ -84,7 +87,10 @@ function dependant(system, name, path, value) {
   if (SELECTORS.includes(keys[0])) {
     const isInstance = !system.parts.has(value) && value.replace(/(?:-proxy|-worker)?-\d+$/, '') === name;
     const entry = path.findIndex((key, depth) => depth >= path.length - own.length && typeof key === 'number');
-    return serviceIn(value) === name || isInstance ? path.slice(0, entry + 1 || undefined) : undefined;
+    if (serviceIn(value) !== name && !isInstance) return undefined;
+    const list = valueAt(system.written, path.slice(0, -1));
+    const namesOthers = Array.isArray(list) && list.length > 1 && TARGET_LISTS.includes(String(path.at(-2)));
+    return namesOthers ? path : path.slice(0, entry + 1 || undefined);
   }
   if (keys[0] !== 'config' || keys.length < 4 || serviceIn(value) !== name) return undefined;
   if (keys.at(-1) === 'to') return path.slice(0, -1);
@@ -106,7 +112,7 @@ function withoutMentions(system, name, isMeant) {
     const mentions = entriesOf(text).flatMap(({ path, keys }) => {
       const value = valueAt(document, path);
       const named = keys.map(({ depth }) => path.slice(0, depth + 1)).filter((key) => isNameKey(key) && serviceIn(String(key.at(-1))) === name);
-      return [...named, typeof value === 'string' ? dependant(system, name, path, value) : undefined];
+      return [...named, typeof value === 'string' ? dependant({ parts: system.parts, written: document }, name, path, value) : undefined];
     });
     const mention = mentions.find((path) => path && isMeant(inScenario(path)));
     if (!mention) return text;

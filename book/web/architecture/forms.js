@@ -50,7 +50,7 @@ export class Form {
     const pace = system.get('workload', 'pace', 'think') ? this.#text(t`Pause of a client`, ['workload', 'pace', 'think'], '') : this.#text(t`Rate`, ['workload', 'pace', 'rate'], '100/s');
     return [
       group(t`Load`, system.get('workload', 'curve') ? html('p', {}, t`The load follows the curve in the text.`) : pace, this.#count(t`Clients`, ['workload', 'clients'], 1)),
-      group(t`Objective`, this.#text(t`Success rate`, ['expect', 'success_rate'], t`such as >= 99%`), this.#text(t`Latency (p99)`, ['expect', 'latency_p99'], t`such as <= 300ms`)),
+      group(t`Objective`, this.#bound(t`Success rate`, 'success_rate', '>=', t`such as >= 99%`), this.#bound(t`Latency (p99)`, 'latency_p99', '<=', t`such as <= 300ms`)),
       group(t`Defaults of all calls`, ...this.#patience(['config', 'calls'])),
       this.#callees(USERS),
     ];
@@ -100,10 +100,7 @@ export class Form {
 
   /** @param {string} label @param {(system: System) => string} change */
   #remover(label, change) {
-    return button(label, { class: 'button danger', name: 'remove' }, () => {
-      this.app.deselect();
-      this.app.edit(change);
-    });
+    return button(label, { class: 'button danger', name: 'remove' }, () => this.app.remove(change));
   }
 
   /** A product's profile has other defaults, which only the simulator knows. @param {Path} path @param {string | number} usual */
@@ -131,6 +128,12 @@ export class Form {
     return this.#field(label, path, { placeholder, autocapitalize: 'off', spellcheck: 'false' }, (now, input) => put(now, path, input.value.trim() || undefined));
   }
 
+  /** In the text a number alone means "exactly", which no objective does. @param {string} label @param {string} key @param {string} sign @param {string} placeholder */
+  #bound(label, key, sign, placeholder) {
+    const path = ['expect', key];
+    return this.#field(label, path, { placeholder, spellcheck: 'false' }, (now, input) => put(now, path, input.value.trim().replace(/^(?=\d)/, `${sign} `) || undefined));
+  }
+
   /** @param {string} label @param {Path} path @param {string | number} placeholder */
   #count(label, path, placeholder, min = 1) {
     return this.#field(label, path, { type: 'number', min, max: 1e9, placeholder }, (now, input) => put(now, path, input.value ? input.valueAsNumber : undefined));
@@ -147,7 +150,11 @@ export class Form {
   /** @param {string} label @param {Path} path @param {Record<string, string | number>} attributes @param {(system: System, input: HTMLInputElement) => string} change */
   #field(label, path, attributes, change) {
     // The field keeps its name, and so the focus, when its service is renamed.
-    const input = html('input', { name: (path[1] === 'services' ? path.slice(3) : path).join('.'), value: String(this.system.get(...path) ?? ''), ...attributes });
+    const name = (path[1] === 'services' ? path.slice(3) : path).join('.');
+    const value = this.system.get(...path) ?? '';
+    // A field cannot hold a table, and typing into it would replace all of that table's settings.
+    const isTable = typeof value === 'object' && attributes.type !== 'checkbox';
+    const input = html('input', { name, value: isTable ? '' : String(value), ...attributes, ...(isTable && { placeholder: t`set in the text`, disabled: '' }) });
     // A field that is replaced after a rename reports what was typed into it, and would bring the old name back.
     const isCurrent = () => path[1] !== 'services' || this.app.system?.parts.has(String(path[2]));
     input.addEventListener('change', () => isCurrent() && input.reportValidity() && this.app.editByField((now) => change(now, input)));

@@ -22,6 +22,15 @@ export function percent(ppm) {
 /** @param {Loss} loss */
 export const cell = (loss) => (loss.recovers === null ? '?' : `${loss.guessed.length > 0 ? '~' : ''}${percent(loss.share_ppm)}`);
 
+/** The endpoint or queue whose share is that of a loss, if it is not the share of all requests. @param {Loss} loss */
+export const leadingPart = (loss) => loss.parts.find(({ share_ppm }) => share_ppm === loss.share_ppm && share_ppm > loss.share_of_all_ppm);
+
+/** The loss of all requests together, or of one endpoint or queue. None if that does not stand out. @param {Loss} loss @param {string} [name] @returns {Loss | undefined} */
+export function lossOf(loss, name) {
+  const share = name === undefined ? loss.share_of_all_ppm : loss.parts.find((part) => part.name === name)?.share_ppm;
+  return share === undefined ? undefined : { ...loss, share_ppm: share };
+}
+
 /** The limits are where `percent` begins to show 50% and 5.0%. @param {Loss} loss @returns {Level} */
 export function levelOf({ share_ppm: share, recovers }) {
   if (recovers === false || share > 494_000) return 'high';
@@ -46,7 +55,8 @@ export function partOf({ target, kind, instances }, parts) {
 }
 
 /** @param {Row} row */
-export function scopeOf({ kind, instances }) {
+export function scopeOf({ kind, instances, role }) {
+  if (role) return role === 'primary' ? t`primary` : t`replica`;
   if (kind === 'instance') return instances === 1 ? t`only instance` : t`1 of ${instances}`;
   return kind === 'service' ? t`whole service` : '';
 }
@@ -70,9 +80,9 @@ export function happening({ target, kind, assumed }, fault) {
 /** Such as `37% of the requests are lost`. @param {Loss} loss */
 export function outcome(loss) {
   if (loss.recovers === null) return t`the loss is unknown`;
-  const part = loss.parts.find(({ share_ppm }) => share_ppm === loss.share_ppm && share_ppm > loss.share_of_all_ppm);
+  const part = leadingPart(loss);
   let lost = loss.share_ppm > 0 ? t`${cell(loss)} of the requests are lost` : t`nothing is lost`;
-  if (part) lost = part.queue ? t`${cell(loss)} of the messages in ${part.name} are lost` : t`${cell(loss)} of the requests to ${part.name} are lost`;
+  if (part) lost = part.queue ? t`${cell(loss)} of the messages in ${part.name} are lost` : t`${cell(loss)} of the requests to ${part.name} are lost (${percent(loss.share_of_all_ppm)} of all)`;
   return loss.recovers ? lost : t`${lost}, and the system does not recover`;
 }
 

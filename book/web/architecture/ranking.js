@@ -1,11 +1,11 @@
 // The ranking: a row for each failure with its cures, and what the numbers rest on.
 import { span } from '../../../crates/render/src/explorer/page/run/numbers.js';
 import { addChange } from '../playground/edits.js';
-import { button, html, set } from '../shell/explorer.js';
+import { button, html, set, withCode } from '../shell/explorer.js';
 import { recognised, t, translated } from '../shell/language.js';
-import { arrange, showOnce, withCode } from './dom.js';
+import { arrange, showOnce } from './dom.js';
 import { put } from './edits.js';
-import { FAULTS, cell, effects, happening, levelOf, outcome, scopeOf, sentence } from './losses.js';
+import { FAULTS, cell, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence } from './losses.js';
 
 /**
  * @import { Analysis } from './analysis.js'
@@ -68,12 +68,18 @@ export class RankingView {
     const [summary, more] = /** @type {HTMLElement[]} */ ([...element.children]);
     const faults = isEvent ? [row.worst] : Object.keys(FAULTS);
     const cures = row.cures.filter(({ helps }) => helps).length;
+    const parts = new Map(faults.flatMap((fault) => row.faults[fault].parts).map(({ name, queue }) => [name, queue]));
+    const cells = (/** @type {string | undefined} */ part) => faults.map((fault) => {
+      const loss = lossOf(row.faults[fault], part);
+      const name = html('span', { class: 'unseen' }, isEvent ? '' : ` ${FAULTS[fault]} `);
+      return loss ? html('span', { 'data-level': levelOf(loss), title: sentence(row, fault) }, name, cell(loss)) : html('span');
+    });
     showOnce(summary, row, () => [
       html('span', { class: 'who' }, html('b', {}, isEvent ? happening(row, row.worst) : row.target), ' ', html('small', {}, isEvent ? '' : scopeOf(row)), ' ',
         ...(faults.some((fault) => row.faults[fault].recovers === false) ? [html('em', { 'data-verdict': 'wrong' }, t`no recovery`)] : []),
         ...(cures > 0 ? [html('em', { class: 'has-cure' }, cures === 1 ? t`1 cure` : t`${cures} cures`)] : [])),
-      ...faults.map((fault) => html('span', { 'data-level': levelOf(row.faults[fault]), title: sentence(row, fault) },
-        html('span', { class: 'unseen' }, isEvent ? '' : ` ${FAULTS[fault]} `), cell(row.faults[fault]))),
+      ...cells(undefined),
+      ...[...parts].flatMap(([name, isQueue]) => [html('small', { class: 'part' }, isQueue ? t`messages in ${name}` : t`requests to ${name}`), ...cells(name)]),
     ]);
     showOnce(more, [row, scenario, analysis.phase, analysis.hasTriedAll], () => [
       ...faults.map((fault) => {
@@ -130,7 +136,7 @@ export class RankingView {
     const drop = (/** @type {string} */ name) => this.app.edit((system) => put(system, ['config', 'guessed'], guessed.filter((other) => other !== name)));
     const items = guessed.map((name) => {
       const what = Object.hasOwn(GUESSES, name) ? GUESSES[name] : name;
-      return html('li', { class: 'fault' }, html('p', {}, what), button(t`Corrected`, { class: 'button quiet', 'aria-label': t`Corrected: ${what}` }, () => drop(name)));
+      return html('li', { class: 'fault' }, html('p', {}, what), button(t`Mark as corrected`, { class: 'button', 'aria-label': t`Mark as corrected: ${what}` }, () => drop(name)));
     });
     const advice = t`A number with ~ rests on one of these guesses. Put in your own values, then mark the guess as corrected.`;
     return items.length > 0 ? [html('h2', {}, t`Guessed by the import`), html('p', { class: 'small' }, advice), html('ul', { class: 'guesses' }, ...items)] : [];

@@ -23,6 +23,9 @@ function callsIn(value, path) {
   return (typeof value.to === 'string' ? [value.to] : keysOf(value.one_of)).map((target) => ({ call: value, target, path }));
 }
 
+/** The prototype of tables. It has no keys that a name could clash with, and a table in place of a number can still be printed. */
+const TABLE = Object.create(null, { [Symbol.toPrimitive]: { value: () => '{…}' } });
+
 export class System {
   /** Where each table and list is written: first where it is defined, then where it is changed. @type {Map<unknown, Path[]>} */
   #places = new Map();
@@ -75,8 +78,8 @@ export class System {
     const isCall = typeof path.at(-1) === 'number' && path.findLast((key) => typeof key === 'string') === 'calls';
     let copy;
     if (Array.isArray(value)) copy = value.map((item, position) => this.#copy(item, [...path, position]));
-    else if (isTable(value)) copy = Object.setPrototypeOf(Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, this.#copy(inner, [...path, key])])), null);
-    else if (isCall) copy = Object.assign(Object.create(null), { to: value });
+    else if (isTable(value)) copy = Object.setPrototypeOf(Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, this.#copy(inner, [...path, key])])), TABLE);
+    else if (isCall) copy = Object.assign(Object.create(TABLE), { to: value });
     else return value;
     this.#places.set(copy, [path]);
     return copy;

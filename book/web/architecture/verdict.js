@@ -2,7 +2,7 @@
 import { button, html } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { reasons } from './dom.js';
-import { counted, greatest, happening, levelOf, sentence } from './losses.js';
+import { counted, greatest, happening, leadingPart, levelOf, sentence } from './losses.js';
 
 /**
  * @import { Architecture } from './app.js'
@@ -41,7 +41,9 @@ function ofRanking(app, ranking) {
     const links = points.map((name) => {
       const row = singles.find(({ target }) => target === name);
       const isPlain = !row || row.instances === 1 || row.worst === 'crash';
-      return button(isPlain ? name : t`if ${happening(row, row.worst)}`, { class: 'button' }, () => app.ranking.open(name));
+      const label = isPlain ? name : t`if ${happening(row, row.worst)}`;
+      const part = row && leadingPart(row.faults[row.worst])?.name;
+      return button(part ? t`${label} (for ${part})` : label, { class: 'button' }, () => app.ranking.open(name));
     });
     return { tone: 'wrong', title: points.length === 1 ? t`1 single point of failure` : t`${points.length} single points of failure`, content: [...links, ...missed] };
   }

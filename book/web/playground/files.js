@@ -1,9 +1,8 @@
 // Files that are dropped or chosen: a scenario is opened, a history is judged, and others are imported. None leaves the browser.
 import { button, html } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
-import { site } from '../simulator/client.js';
-import { writeLink } from './link.js';
 import { showDialog } from './notices.js';
+import { openIn } from './share.js';
 import { WORDS } from './strings.js';
 
 /**
@@ -45,9 +44,8 @@ export function acceptFiles(app, onImport = (imported) => offerRanking(app, impo
 
 /** One run says little about an architecture, so this leads to the page that tries all its failures. @param {Page} app @param {Imported} imported */
 function offerRanking(app, { text, services, notes, guesses }) {
-  const rank = async () => location.assign(`architecture.html#${await writeLink({ text, version: (await site()).version, digest: '', at: 0 })}`);
   const news = [WORDS.files.imported(services, guesses.length), ...notes.slice(0, 2)].join(' ');
-  if (app.notices.element.hidden) app.notices.show('good', news, [t`Find its weakest points`, () => rank().catch(() => app.notices.show('wrong', WORDS.share.large))]);
+  if (app.notices.element.hidden) app.notices.show('good', news, [t`Find its weakest points`, () => openIn(app, 'architecture.html', text)]);
 }
 
 /** @param {Page} app @param {File[]} chosen @param {(imported: Imported) => void} onImport */

@@ -1,5 +1,5 @@
 // One line above the picture that says what has happened, with what can be done about it.
-import { button, html, set } from '../shell/explorer.js';
+import { button, html, set, withCode } from '../shell/explorer.js';
 import { WORDS } from './strings.js';
 
 /** @typedef {'plain' | 'good' | 'wrong' | 'doubt'} Tone */
@@ -21,7 +21,7 @@ export class Notices {
 
   /** Changes only the text. What stands between backticks is code. @param {string} text */
   say(text) {
-    this.text.replaceChildren(...text.split('`').map((part, place) => (place % 2 === 1 ? html('code', {}, part) : part)));
+    this.text.replaceChildren(...withCode(text));
   }
 
   /** Shows why something did not work, unless the reader stopped it. @param {unknown} error @param {...[string, () => void]} actions */

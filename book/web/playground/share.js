@@ -7,33 +7,43 @@ import { WORDS } from './strings.js';
 
 /** @import { Playground } from './app.js' */
 
+/** The address of a page of the site that opens a scenario. @param {string} page @param {string} text @param {{digest?: string, at?: number}} [run] */
+export async function linkTo(page, text, { digest = '', at = 0 } = {}) {
+  return new URL(`${page}#${await writeLink({ text, digest, version: (await site()).version, at })}`, location.href).href;
+}
+
+/** @param {{title: string, address: string, text: string, command: string}} shared `address` is empty if the text is too large for one. @param {Node} last */
+export function showShared({ title, address, text, command }, last) {
+  const words = WORDS.share;
+  const link = html('input', { readonly: '', value: address, 'aria-label': words.linkLabel });
+  const copy = button(words.copy, { class: 'button primary', autofocus: '' }, async () => {
+    link.select();
+    // Where the browser refuses, the link stays selected.
+    if (await navigator.clipboard?.writeText(address).then(() => true, () => false)) copy.textContent = words.copied;
+  });
+  const file = URL.createObjectURL(new Blob([text], { type: 'application/toml' }));
+  showDialog('share', title,
+    ...(address ? [html('p', {}, words.link), html('div', { class: 'row' }, link, copy)] : [html('p', {}, words.large)]),
+    html('p', {}, words.repeat),
+    html('div', { class: 'row' }, html('pre', {}, command), html('a', { class: 'button', href: file, download: WORDS.file }, words.download)),
+    last,
+  ).addEventListener('close', () => URL.revokeObjectURL(file));
+}
+
 /** @param {Playground} app */
 export async function share(app) {
   const words = WORDS.share;
   await app.running;
   const { text } = app.editor;
   const digest = app.result?.text === text ? app.result.summary.digest : '';
-  const fragment = await writeLink({ text, digest, version: (await site()).version, at: app.view?.time ?? 0 }).catch(() => '');
-  const link = html('input', { readonly: '', value: `${location.href.split('#')[0]}#${fragment}`, 'aria-label': words.linkLabel });
-  const copy = button(words.copy, { class: 'button primary', autofocus: '' }, async () => {
-    link.select();
-    // Where the browser refuses, the link stays selected.
-    if (await navigator.clipboard?.writeText(link.value).then(() => true, () => false)) copy.textContent = words.copied;
-  });
-  const file = URL.createObjectURL(new Blob([text], { type: 'application/toml' }));
-  showDialog('share', words.title,
-    ...(fragment ? [html('p', {}, words.link), html('div', { class: 'row' }, link, copy)] : [html('p', {}, words.large)]),
-    html('p', {}, words.repeat),
-    html('div', { class: 'row' }, html('pre', {}, words.command), html('a', { class: 'button', href: file, download: WORDS.file }, words.download)),
-    html('p', { class: 'small' }, digest && words.digest(digest)),
-  ).addEventListener('close', () => URL.revokeObjectURL(file));
+  const address = await linkTo('', text, { digest, at: app.view?.time }).catch(() => '');
+  showShared({ title: words.title, address, text, command: words.command }, html('p', { class: 'small' }, digest && words.digest(digest)));
 }
 
-/** Goes to another page that takes the same links. @param {Playground} app @param {string} page @param {string} text The scenario. */
+/** Goes to another page that takes the same links. @param {Pick<Playground, 'notices'> & Partial<Pick<Playground, 'linked'>>} app @param {string} page @param {string} text */
 export async function openIn(app, page, text) {
   try {
-    const fragment = app.linked?.text === text ? app.linked.fragment : await writeLink({ text, digest: '', version: (await site()).version, at: 0 });
-    location.assign(`${page}#${fragment}`);
+    location.assign(app.linked?.text === text ? `${page}#${app.linked.fragment}` : await linkTo(page, text));
   } catch (error) {
     if (error instanceof BadLink) app.notices.show('doubt', WORDS.share.large);
     else app.notices.refuse(error);

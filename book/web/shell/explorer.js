@@ -4,7 +4,7 @@ import { Model } from '../../../crates/render/src/explorer/page/run/model.js';
 
 export { side } from '../../../crates/render/src/explorer/page/cluster/geometry.js';
 export { ClusterView, prefersStill } from '../../../crates/render/src/explorer/page/cluster/view.js';
-export { button, html, set, svg } from '../../../crates/render/src/explorer/page/graph/elements.js';
+export { button, html, set, svg, withCode } from '../../../crates/render/src/explorer/page/graph/elements.js';
 export { blameWords } from '../../../crates/render/src/explorer/page/run/blame.js';
 export { grouped, moment } from '../../../crates/render/src/explorer/page/run/numbers.js';
 

@@ -1,7 +1,6 @@
 // Runs a scenario, and tells its story in an element of the page.
 import { ClusterView, modelOf } from '../shell/explorer.js';
-import { loadCatalogue, t } from '../shell/language.js';
-import { Refusal } from '../simulator/client.js';
+import { loadCatalogue } from '../shell/language.js';
 
 /** A story is short, but a phone may be slow. In seconds. */
 const PATIENCE = 30;
@@ -11,11 +10,7 @@ const PATIENCE = 30;
  * @returns {Promise<{view: ClusterView, loaded: import('../simulator/types.js').Loaded}>}
  */
 export async function tell(place, simulator, text) {
-  const run = async (/** @type {string | undefined} */ variant) => {
-    const { block, summary } = await simulator.run({ text, variant }, { block: true, patience: PATIENCE });
-    if (!block) throw new Refusal('crash', summary.properties[0].seen ?? '', t`a run that panics has no picture`);
-    return modelOf(block);
-  };
+  const run = async (/** @type {string | undefined} */ variant) => modelOf(await simulator.block({ text, variant }, { patience: PATIENCE }));
   const loaded = await simulator.load({ text });
   const [model] = await Promise.all([run(undefined), loadCatalogue(`scenarios/${loaded.pattern}`)]);
   const view = new ClusterView(model, { cure: run });

@@ -3,7 +3,7 @@
 //! | `do` | other fields | the answer |
 //! |---|---|---|
 //! | `recognise` | `file` | its `kind`: `import`, `history` or `scenario` |
-//! | `import` | `files` | the `text` of a scenario, the number of its `services`, `notes` and `guesses` |
+//! | `import` | `files` | the `text` of a scenario, the number of its `services`, `notes`, `guesses`, and the fields that were `ignored` |
 //! | `judge` | `file`, `model`, `page` | `summary`, the explanation as `text`, and if asked for the history's `page` |
 
 use crate::refusal::{self, Result};
@@ -72,9 +72,13 @@ fn import(files: &[File]) -> Result {
     let described = described.map(|file| Ok(ops::import::File::new(&file.name, &file.text)));
     let imported = ops::import(described, &options, &mut Control::default())?.imported;
     let guesses: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
-    Ok(
-        json!({ "text": imported.scenario, "services": imported.services(), "notes": imported.notes(), "guesses": guesses }),
-    )
+    Ok(json!({
+        "text": imported.scenario,
+        "services": imported.services(),
+        "notes": imported.notes(),
+        "guesses": guesses,
+        "ignored": Vec::from_iter(imported.ignored().iter().map(|field| field.name())),
+    }))
 }
 
 fn judge(File { name, text }: File, model: Option<String>, with_page: bool) -> Result {
