@@ -4,7 +4,7 @@
 // - `step`: the reader has looked at the figure for two seconds, and moves its first slider by one value, without pointing at it before.
 // - `jump`: right after that, the reader taps on the slider's farther end.
 // - `run`: the first move on a page that runs nothing ahead.
-import { chromium } from 'playwright-core';
+import { launch } from '../generator/browser.js';
 import { serve } from '../generator/server.js';
 import { chapters } from '../generator/site.js';
 
@@ -31,10 +31,7 @@ function runNothingAhead() {
 }
 
 const server = await serve();
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-  args: ['--disable-gpu', '--disable-background-networking'],
-});
+const browser = await launch();
 
 /** @param {string} url @param {number} index Which live figure of the page. @param {boolean} runsAhead */
 async function measure(url, index, runsAhead) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import axe from 'axe-core';
-import { chromium } from 'playwright-core';
+import { launch } from '../generator/browser.js';
 import { serve } from '../generator/server.js';
 
 let browser;
@@ -11,7 +11,7 @@ let server;
 
 before(async () => {
   server = await serve();
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  browser = await launch();
 });
 after(async () => {
   await browser.close();

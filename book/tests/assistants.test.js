@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { launch } from '../generator/browser.js';
 import { ROOT } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { SITE, chapters } from '../generator/site.js';
@@ -38,7 +38,7 @@ test('llms.txt lists every page, and the data files are whole', () => {
 
 test('a link of `faultlab mcp` opens its run, and the button copies a page or a run', async (t) => {
   const server = await serve();
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  const browser = await launch();
   t.after(() => browser.close().finally(server.close));
   const page = await browser.newPage({ permissions: ['clipboard-read', 'clipboard-write'], reducedMotion: 'reduce' });
   page.setDefaultTimeout(90_000);

@@ -1,12 +1,12 @@
 // The playground's challenge mode in a real browser. It needs only the module `consensus`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { launch } from '../generator/browser.js';
 import { serve } from '../generator/server.js';
 
 test('a visitor fails, is refused a shortcut, solves a challenge, and finds it solved after a reload', async (t) => {
   const server = await serve();
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  const browser = await launch();
   t.after(() => browser.close().then(() => server.close()));
   const page = await browser.newPage({ viewport: { width: 1360, height: 820 }, reducedMotion: 'reduce' });
   const errors = [];

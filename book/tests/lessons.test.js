@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
 import { load } from '../../lessons/src/language/hosts/host.js';
+import { launch } from '../generator/browser.js';
 import { ROOT, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { MODULES } from '../generator/site.js';
@@ -17,7 +17,7 @@ const troubles = [];
 before(async () => {
   assert.ok(fs.existsSync(join(MODULES, 'lessons.wasm')), 'run book/modules/build, and then book/build');
   server = await serve();
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  browser = await launch();
 });
 after(async () => {
   await browser?.close();

@@ -2,8 +2,8 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import gifenc from 'gifenc';
-import { chromium } from 'playwright-core';
 import { PNG } from 'pngjs';
+import { launch } from '../generator/browser.js';
 import { ROOT } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { addFault } from '../web/playground/edits.js';
@@ -19,7 +19,7 @@ const DELAY = 110;
 const CLEAR = 255;
 
 const server = await serve();
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu'] });
+const browser = await launch();
 const page = await browser.newPage({ viewport: { width: 1360, height: 760 }, reducedMotion: 'reduce' });
 await page.goto(`${server.url}playground.html#${await writeLink({ text: TEXT, version: '', digest: '', at: 1571e6 })}`);
 await page.locator('.cv-faults', { hasText: 'partition' }).waitFor();

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { build } from 'esbuild';
-import { chromium } from 'playwright-core';
+import { launch } from '../generator/browser.js';
 import { ROOT, faultlab, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { chapters } from '../generator/site.js';
@@ -27,7 +27,7 @@ async function open(url, prepare = async () => {}) {
 }
 
 before(async () => {
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  browser = await launch();
   server = await serve();
   const { outputFiles } = await build({ entryPoints: [join(ROOT, 'book/web/simulator/client.js')], bundle: true, format: 'esm', write: false });
   client = await open('web/site.json', (page) => page.route('**/web/client.js', (route) => route.fulfill({ contentType: 'text/javascript', body: outputFiles[0].text })));

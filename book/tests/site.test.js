@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
-import { chromium } from 'playwright-core';
+import { launch } from '../generator/browser.js';
 import { read } from '../generator/faultlab.js';
 import { SITE, chapters, files, textOf } from '../generator/site.js';
 
@@ -62,7 +62,7 @@ for (const [edition, file] of [['', 'queries.tsv'], ['zh-CN', 'queries.zh-CN.tsv
 let browser;
 const errors = [];
 before(async () => {
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  browser = await launch();
 });
 after(() => browser.close());
 

@@ -1,34 +1,18 @@
-// Every story fits its run, and plays in a browser. Every shipped scenario can be shown.
+// Stories play in a browser; `tests/library/narration/stories.rs` checks their captions. Every shipped scenario can be shown.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
-import { parse } from 'smol-toml';
-import { Scene } from '../../crates/render/src/explorer/page/cluster/scene.js';
-import { stepsOf } from '../../crates/render/src/explorer/page/cluster/story/moments.js';
-import { ROOT, ask, faultlab, inScratchFolder, read } from '../generator/faultlab.js';
+import { launch } from '../generator/browser.js';
+import { ROOT, faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { readCatalogue } from '../generator/pages.js';
 import { serve } from '../generator/server.js';
-import { MODULES } from '../generator/site.js';
 import { writeLink } from '../web/playground/link.js';
-import { modelOf } from '../web/shell/explorer.js';
-import { start } from '../web/simulator/module.js';
 
 const LOCK = 'lock/stories/two_holders';
 const textOf = (name) => read(`scenarios/${name}.toml`);
 const shipped = fs.readdirSync(join(ROOT, 'scenarios'), { recursive: true }).filter((file) => file.endsWith('.toml')).map((file) => file.replace('.toml', '')).sort();
 const stories = shipped.filter((name) => /^\[story\]/m.test(textOf(name)));
-const modules = new Map();
-
-async function run(text, variant) {
-  const { group } = ask('list').patterns.find(({ name }) => name === parse(text, { integersAsBigInt: true }).pattern);
-  if (!modules.has(group)) modules.set(group, await start(await WebAssembly.compile(fs.readFileSync(join(MODULES, `${group}.wasm`)))));
-  const { summary, block, error } = modules.get(group)({ do: 'run', source: { text, variant }, block: true });
-  assert.equal(error, undefined);
-  const model = await modelOf(block);
-  return { summary, story: model.head.summary.story, ...(model.head.summary.story && stepsOf(new Scene(model), model.head.summary.story)) };
-}
 
 test('each page of a pattern and each card of the landing page has its own story, and together they cover all patterns', () => {
   const ofPages = readCatalogue().pages.filter(({ group }) => group.kind === 'pattern').map(({ story }) => story);
@@ -39,41 +23,12 @@ test('each page of a pattern and each card of the landing page has its own story
   assert.deepEqual(patternsOf(stories), patternsOf(shipped));
 });
 
-for (const name of stories) {
-  test(`the story ${name} fits its run, and so does its cure`, async () => {
-    const failing = await run(textOf(name));
-    const cured = await run(textOf(name), failing.story.cure);
-    for (const { misfit, steps, summary } of [failing, cured]) {
-      assert.equal(misfit, undefined);
-      assert.equal(summary.verdict, 'pass');
-      assert.ok(steps.length <= 8);
-      const isTied = ({ event, cell, fault, violation, when }) => [event, cell, fault, violation, ...Object.keys(when)].some((moment) => moment !== null);
-      assert.deepEqual(steps.filter(({ caption }) => !isTied(caption)), []);
-    }
-    assert.deepEqual(cured.summary.properties.filter(({ standing, status }) => standing === 'broken' && status !== 'ignored'), []);
-  });
-}
-
-test('a story does not fit a run in which its failure is gone, and a variant that is not the cure has none', async () => {
-  const mended = textOf(LOCK).replace('fencing = false', 'fencing = true');
-  assert.deepEqual((await run(mended)).misfit, { place: 5, lacks: 'moment', name: '' });
-  assert.deepEqual((await run(textOf(LOCK).replace('look  = "c1"', 'look = "c9"'))).misfit, { place: 1, lacks: 'name', name: 'c9' });
-  assert.equal((await run(textOf(LOCK).replace('[variants]', '[variants]\nslow.config.work = "1s"'), 'slow')).story, undefined);
-});
-
-test('a condition is met at the first slice that keeps all its bounds, and asking twice means the next fault', async () => {
-  const text = `title = "T"\npattern = "services"\nduration = "10s"\nconfig.services.api = {}\nconfig.calls.timeout = "100ms"
-fault = [{ at = "2s", for = "2s", pause = "api" }, { at = "7s", for = "1s", pause = "api" }]
-story.step = [{ say = "a", fault = "begins" }, { say = "b", when = { failed = "100%" } }, { say = "c", service = "api", when = { instances = 1, failed = 0 } }, { say = "d", fault = "begins" }]`;
-  assert.deepEqual((await run(text)).steps.map(({ moment }) => Math.floor(moment.time / 1e9)), [2, 2, 4, 7]);
-});
-
 let browser;
 let server;
 
 before(async () => {
   server = await serve();
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  browser = await launch();
 });
 after(async () => {
   await browser.close();
@@ -134,30 +89,54 @@ test('a page of the catalogue plays its story, also in Chinese', async (t) => {
   }
 });
 
-test('the beginning of every shipped scenario is shown without an error, debug text, or text outside the stage', async (t) => {
-  const page = await open(t, `story.html#scenario=${LOCK}`, { viewport: { width: 1100, height: 800 } });
+test('a story that does not fit its run is not told, and the page names the step', async (t) => {
+  const text = textOf(LOCK).replace('fencing = false', 'fencing = true');
+  const page = await open(t, `story.html#${await writeLink({ text, version: '', digest: '', at: 0 })}`);
+  await page.getByText('the moment of step 6 never comes').waitFor();
+});
+
+/** The blocks of the pages that a run of the command writes. It makes the same as the modules, and is much quicker than unoptimised ones. */
+const blocksOf = (options, exits) => inScratchFolder((folder) => {
+  faultlab(['run', ...options, '--quiet', '--out', folder], exits);
+  const pages = fs.readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('report.html'));
+  return pages.map((file) => [file, /class="run">([^<]*)/.exec(fs.readFileSync(join(folder, file), 'utf8'))[1]]);
+});
+
+/** Runs in the page: what is wrong with the picture of a run, at each step of its story or else at its end. */
+async function flawsOf(block) {
+  const { view, modelOf } = window;
+  if (block) view.load(await modelOf(block));
+  const flaws = () => {
+    const stage = view.stage.floor.getBoundingClientRect();
+    const isOutside = ({ left, right, top, bottom, width }) => width > 0 && (left < stage.left - 1 || right > stage.right + 1 || top < stage.top - 1 || bottom > stage.bottom + 1);
+    const outside = [...view.stage.floor.querySelectorAll('.cv-label > *, .cv-name, .cv-service')].filter((label) => isOutside(label.getBoundingClientRect()));
+    const debug = view.element.innerText.match(/.*(?:\b[A-Z]\w*(?:\(| \{)|::|undefined|NaN|\[object).*/g) ?? [];
+    return [...outside.map((label) => `outside: ${label.textContent}`), ...debug];
+  };
+  if (!block) return flaws();
+  view.seek(view.player.end);
+  view.guide.offer();
+  return [...flaws(), ...view.guide.steps.flatMap((_, step) => view.guide.show(step, false) ?? flaws())];
+}
+
+async function assertFlawless(t, viewport, blocks) {
+  const page = await open(t, `story.html#scenario=${LOCK}`, { viewport });
   await page.waitForFunction(() => window.view);
-  // The command makes the same blocks as the modules, and is much quicker than unoptimised ones.
-  const blocks = inScratchFolder((folder) => {
-    faultlab(['run', 'scenarios', '--set', 'limits.events=600', '--quiet', '--out', folder], [4]);
-    const pages = fs.readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('report.html') && !file.includes('/variants/'));
-    return pages.map((file) => [file, /class="run">([^<]*)/.exec(fs.readFileSync(join(folder, file), 'utf8'))[1]]);
-  });
-  assert.equal(blocks.length, shipped.length);
+  await page.locator('.cv-label b').first().evaluate((label) => Object.assign(label, { textContent: 'Some(1)', style: 'translate: 2000px' }));
+  assert.deepEqual(await page.evaluate(flawsOf, ''), ['outside: Some(1)', 'Some(1)'], 'the check finds flaws');
   const wrong = [];
-  for (const [name, block] of blocks) {
-    const found = await page.evaluate(async (letters) => {
-      const { view, modelOf } = window;
-      view.load(await modelOf(letters));
-      view.seek(view.player.end);
-      view.guide.offer();
-      const stage = view.stage.floor.getBoundingClientRect();
-      const isOutside = ({ left, right, top, bottom, width }) => width > 0 && (left < stage.left - 1 || right > stage.right + 1 || top < stage.top - 1 || bottom > stage.bottom + 1);
-      const outside = [...view.stage.floor.querySelectorAll('.cv-label > *, .cv-name, .cv-service')].filter((label) => isOutside(label.getBoundingClientRect()));
-      const debug = view.element.innerText.match(/.*(?:\b[A-Z]\w*(?:\(| \{)|::|undefined|NaN|\[object).*/g) ?? [];
-      return [...outside.map((label) => `outside: ${label.textContent}`), ...debug];
-    }, block);
-    wrong.push(...found.slice(0, 1).map((fault) => `${name}: ${fault}`));
-  }
+  for (const [name, block] of blocks) wrong.push(...(await page.evaluate(flawsOf, block)).slice(0, 1).map((flaw) => `${name}: ${flaw}`));
   assert.deepEqual(wrong, []);
+}
+
+test('the beginning of every shipped scenario is shown without an error, debug text, or text outside the stage', async (t) => {
+  const blocks = blocksOf(['scenarios', '--set', 'limits.events=600'], [4]).filter(([file]) => !file.includes('/variants/'));
+  assert.equal(blocks.length, shipped.length);
+  await assertFlawless(t, { width: 1100, height: 800 }, blocks);
+});
+
+test('so is every step of every story and its cure, on a phone', async (t) => {
+  const blocks = blocksOf(stories.map((name) => `scenarios/${name}.toml`), [0]);
+  assert.equal(blocks.length, 2 * stories.length);
+  await assertFlawless(t, { width: 390, height: 844 }, blocks);
 });
