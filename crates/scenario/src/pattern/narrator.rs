@@ -1,8 +1,11 @@
 //! How a pattern shows its state and tells its events.
 
 use super::observer::Observer;
-use faultlab_core::actor::Protocol;
+use faultlab_core::actor::{Exchange, Protocol};
+use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::sim::fault::{Action, Fault};
+use faultlab_core::sim::node_fault::NodeFault;
 use faultlab_report::drawing::{Drawing, Narration, Step};
 
 /// Follows a run, and says in the pattern's own words what its state is and what happens. The run explorer and the playground show that
@@ -19,19 +22,72 @@ pub trait Narrator<P: Protocol>: Sized + 'static {
 
     /// What gathers a drawing that has only the narration.
     fn alone(self) -> Box<dyn Observer<P, Drawing>> {
-        Box::new(Narrated { narrator: self, narration: Narration::new(Self::TABLES), painter: None })
+        Box::new(Narrated::new(self, None))
     }
 
     /// What gathers the drawing of this painter, and adds the narration to it.
     fn beside(self, painter: impl Observer<P, Drawing> + 'static) -> Box<dyn Observer<P, Drawing>> {
-        Box::new(Narrated { narrator: self, narration: Narration::new(Self::TABLES), painter: Some(Box::new(painter)) })
+        Box::new(Narrated::new(self, Some(Box::new(painter))))
     }
+}
+
+/// [`World::last_exchange`], unless a write has failed in it. That crashes the node, which then has not done what its handler asked for.
+pub fn finished_exchange<P: Protocol>(world: &World<P>) -> Option<(NodeId, &Exchange<P>)> {
+    world.last_exchange().filter(|(node, _)| world.is_up(*node))
 }
 
 struct Narrated<P: Protocol, N> {
     narrator: N,
     narration: Narration,
     painter: Option<Box<dyn Observer<P, Drawing>>>,
+    stalls: Stalls,
+}
+
+impl<P: Protocol, N: Narrator<P>> Narrated<P, N> {
+    fn new(narrator: N, painter: Option<Box<dyn Observer<P, Drawing>>>) -> Self {
+        Self { narrator, narration: Narration::new(N::TABLES), painter, stalls: Stalls::default() }
+    }
+}
+
+/// Narrators tell of a message when its handler sends it, but a stalled disk can hold it back for long after that.
+#[derive(Default)]
+struct Stalls {
+    /// How many messages had left their nodes after the last step of a stall.
+    sent: u64,
+    /// The faults, each with a node, of which it was told that they hold messages back.
+    told: Vec<(usize, NodeId)>,
+}
+
+impl Stalls {
+    /// The fault and the node, if a stalled disk has held back a message of this step.
+    fn holding<P: Protocol>(&mut self, world: &World<P>) -> Option<(usize, NodeId)> {
+        let is_stalling = |fault: &Fault| {
+            matches!(fault.action, Action::Node(_, NodeFault::Stall))
+                && fault.at <= world.now()
+                && fault.lasts.is_none_or(|span| world.now().since(fault.at) < span)
+        };
+        let mut stalls = world.faults().iter().enumerate().filter(|(_, fault)| is_stalling(fault)).peekable();
+        stalls.peek()?;
+        let sent = world.stats().kinds().values().map(|kind| kind.sent).sum();
+        let before = std::mem::replace(&mut self.sent, sent);
+        let (node, exchange) = finished_exchange(world)?;
+        if world.unconfirmed(node) == 0 || sent - before >= exchange.sent().count() as u64 {
+            return None;
+        }
+        let (fault, _) = stalls.find(|(fault, _)| world.fault_targets(*fault).iter().any(|it| it.contains(&node)))?;
+        Some((fault, node))
+    }
+
+    /// Tells of it the first time, and again whenever the narrator has said something that may sound as if a message had left.
+    fn tell(&mut self, (fault, node): (usize, NodeId), has_narrator_spoken: bool, step: &mut Step) {
+        let sentence = format!("The disk of {node} is stalled, so what it sends after a write cannot leave yet.");
+        if !self.told.contains(&(fault, node)) {
+            self.told.push((fault, node));
+            step.key(sentence);
+        } else if has_narrator_spoken {
+            step.routine(sentence);
+        }
+    }
 }
 
 impl<P: Protocol, N: Narrator<P>> Observer<P, Drawing> for Narrated<P, N> {
@@ -39,8 +95,14 @@ impl<P: Protocol, N: Narrator<P>> Observer<P, Drawing> for Narrated<P, N> {
         if let Some(painter) = &mut self.painter {
             painter.step(world);
         }
-        if let Some(mut step) = self.narration.at(world.now(), world.last_record()) {
-            self.narrator.step(world, &mut step);
+        let sentences = self.narration.events.len();
+        let Some(mut step) = self.narration.at(world.now(), world.last_record()) else { return };
+        self.narrator.step(world, &mut step);
+        let has_narrator_spoken = self.narration.events.len() > sentences;
+        if let Some(stall) = self.stalls.holding(world)
+            && let Some(mut step) = self.narration.at(world.now(), world.last_record())
+        {
+            self.stalls.tell(stall, has_narrator_spoken, &mut step);
         }
     }
 

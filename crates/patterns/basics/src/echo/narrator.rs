@@ -7,8 +7,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const BILLS: &str = "Bills, if each request costs $10";
 const LATEST: &str = "The latest request of each client";
@@ -25,10 +25,12 @@ struct Bill {
 
 struct Request {
     id: RequestId,
+    text: u64,
     sendings: u64,
     executions: u64,
     /// Whether the client got its reply, once it no longer waits.
     is_answered: Option<bool>,
+    has_wrong_reply: bool,
 }
 
 #[derive(Default)]
@@ -58,7 +60,7 @@ impl Bill {
         self.requests.iter().rposition(|request| request.id == id)
     }
 
-    fn charge(&mut self, client: NodeId, id: RequestId, step: &mut Step) {
+    fn charge(&mut self, client: NodeId, id: RequestId, text: u64, step: &mut Step) {
         self.charges += 1;
         let Some(place) = self.place_of(id) else {
             self.wrong_charges += 1;
@@ -66,17 +68,26 @@ impl Bill {
         };
         let number = place + 1;
         self.requests[place].executions += 1;
-        if self.requests[place].executions == 1 {
-            step.routine(format!("The server executes request {number}, and charges {client} $10."));
-        } else {
+        if self.requests[place].executions > 1 {
             self.wrong_charges += 1;
             step.harm(format!("The server executes request {number} again, and charges {client} $10 too much."));
+        } else if self.requests[place].text != text {
+            step.harm(format!("The server executes request {number} of {client}, which was damaged on its way."));
+        } else {
+            step.routine(format!("The server executes request {number}, and charges {client} $10."));
         }
     }
 
-    fn send(&mut self, client: NodeId, id: RequestId, is_retry: bool, step: &mut Step) {
+    fn send(&mut self, client: NodeId, id: RequestId, text: u64, is_retry: bool, step: &mut Step) {
         if !is_retry || self.requests.is_empty() {
-            self.requests.push(Request { id, sendings: 0, executions: 0, is_answered: None });
+            self.requests.push(Request {
+                id,
+                text,
+                sendings: 0,
+                executions: 0,
+                is_answered: None,
+                has_wrong_reply: false,
+            });
         }
         let number = self.requests.len();
         let request = &mut self.requests[number - 1];
@@ -98,6 +109,12 @@ impl Bill {
             (Some(Answer::Echoed(_)), 0) => {
                 step.harm(format!("{client} gets a reply to request {number}, which the server never executed."));
             }
+            (Some(Answer::Echoed(text)), _) if *text != request.text => {
+                request.has_wrong_reply = true;
+                step.harm(format!(
+                    "{client} accepts a wrong reply to request {number}: it does not echo what was sent."
+                ));
+            }
             (Some(Answer::Echoed(_)), _) => step.routine(format!("{client} gets the reply to request {number}.")),
             (Some(Answer::NoReply), 0) => {
                 step.key(format!("{client} gives up on request {number}, which the server has not executed."));
@@ -117,6 +134,11 @@ impl Bill {
         ];
         if self.wrong_charges > 0 {
             bill.push(Cell::new(format!("${} too much", PRICE * self.wrong_charges), Ink::Wrong));
+            // Without these, the sums would seem not to add up.
+            let uncharged = self.requests.len() as u64 + self.wrong_charges - self.charges;
+            if uncharged > 0 {
+                bill.push(Cell::new(format!("${} of orders not charged", PRICE * uncharged), Ink::Pending));
+            }
         }
         step.show(BILLS, &name, bill);
         step.show(LATEST, &name, self.requests.last().map_or_else(Vec::new, |it| it.cells(self.requests.len())));
@@ -136,6 +158,7 @@ impl Request {
         });
         cells.push(match self.is_answered {
             None => Cell::new("no reply yet", Ink::Pending),
+            Some(true) if self.has_wrong_reply => Cell::new("wrong reply", Ink::Wrong),
             Some(true) => Cell::new("answered", Ink::Done),
             Some(false) => Cell::new("given up", Ink::Pending),
         });
@@ -149,9 +172,9 @@ impl Narrator<Msg> for Payments {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         // A crash undoes an execution that is not on the disk yet, so only those on the disk are charges.
         for write in world.changed().iter().flat_map(|node| world.became_confirmed(*node)) {
-            if let Write::Executed { client, id, .. } = *write {
+            if let Write::Executed { client, id, text } = *write {
                 let bill = self.bills.entry(client).or_default();
-                bill.charge(client, id, step);
+                bill.charge(client, id, text, step);
                 bill.show(client, step);
             }
         }
@@ -163,14 +186,14 @@ impl Narrator<Msg> for Payments {
                 bill.show(*client, step);
             }
         }
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         if let Some(server) = world.actor::<Server>(node) {
             return self.serve(server, exchange, step);
         }
         let bill = self.bills.entry(node).or_default();
         for (_, message) in exchange.sent() {
-            if let Msg::Request { id, .. } = message {
-                bill.send(node, *id, exchange.input == Input::Timer(Timer::Retry), step);
+            if let Msg::Request { id, text } = message {
+                bill.send(node, *id, *text, exchange.input == Input::Timer(Timer::Retry), step);
             }
         }
         bill.show(node, step);

@@ -5,9 +5,10 @@ use super::message::{LOCK, Msg, STORAGE, Timer, Token};
 use super::server::{LockService, State};
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const SERVICE: &str = "The lock";
 const CLIENTS: &str = "What the clients believe";
@@ -17,9 +18,16 @@ const NUMBER: &str = "The number that the lock guards";
 pub(super) struct Holders {
     /// Who held the lock after the last step, and with which token.
     holder: Option<(NodeId, Token)>,
+    /// Whether the lock service was waiting for earlier leases to end.
+    is_closed: bool,
     /// The number in the storage after the last step, and how often it had been written.
     number: u64,
     writes: u64,
+    /// How many writes the storage's disk had confirmed, and how many of these crashes have taken back.
+    confirmed: u64,
+    forgotten: u64,
+    /// The writes that the storage has carried out: by whom, with which token, and which number.
+    written: OrderedSet<(NodeId, Token, u64)>,
 }
 
 /// Each client has a colour of its own.
@@ -31,6 +39,7 @@ impl Holders {
     fn follow_lock(&mut self, world: &World<Msg>, step: &mut Step) {
         let service = world.actor::<LockService>(LOCK).expect("the first node is the lock service");
         let before = self.holder.take();
+        self.is_closed = service.state() == State::Closed;
         let cells = match service.state() {
             _ if !world.is_up(LOCK) => vec![Cell::new("unknown: the lock service is down", Ink::Quiet)],
             State::Free => vec![Cell::new("nobody", Ink::Quiet)],
@@ -44,8 +53,12 @@ impl Holders {
             }
         };
         step.show(SERVICE, "holder", cells);
-        let Some((LOCK, exchange)) = world.last_exchange() else { return };
+        let Some((LOCK, exchange)) = finished_exchange(world) else { return };
+        let is_awaited = |(client, op)| world.actor::<Client>(client).is_some_and(|it| it.op() == Some(op));
         match (before, self.holder) {
+            (None, Some((client, token))) if !service.holder().is_some_and(is_awaited) => {
+                step.routine(format!("The lock service grants a late request of {client}, with token {token}."))
+            }
             (None, Some((client, token))) => step.routine(format!("{client} gets the lock, with token {token}.")),
             (Some((client, _)), None) if exchange.input == Input::Timer(Timer::Expire) => {
                 step.key(format!("The lease of {client} runs out, so the lock service takes the lock back."));
@@ -64,7 +77,10 @@ impl Holders {
         let mut cells = Vec::new();
         // A paused client still acts on its lease when it wakes up, so what counts is its memory and not its clock.
         if let Some(token) = client.token() {
-            cells.push(match self.holder == Some((node, token)) || !world.is_up(LOCK) {
+            // A lock service that has restarted does not know the holder, but respects its lease.
+            let is_respected =
+                self.is_closed && client.holds(world.local_clock(node), world.steady_clock(node)).is_some();
+            cells.push(match self.holder == Some((node, token)) || is_respected || !world.is_up(LOCK) {
                 true => Cell::new(format!("holds the lock, token {token}"), ink(node)),
                 false => Cell::new(format!("still thinks it holds the lock, token {token}"), Ink::Wrong),
             });
@@ -75,7 +91,10 @@ impl Holders {
             Some(Stage::Acquiring) => Cell::new("waits for the lock", Ink::Quiet),
             Some(Stage::Reading) => Cell::new("reads the number", Ink::Plain),
             Some(Stage::Working { number }) => Cell::new(format!("has read {number}"), Ink::Plain),
-            Some(Stage::Writing { number }) => Cell::new(format!("is about to write {}", number + 1), Ink::Plain),
+            Some(Stage::Writing { number }) if world.timers(node).any(|(timer, _)| timer == Timer::Write) => {
+                Cell::new(format!("is about to write {}", number + 1), Ink::Plain)
+            }
+            Some(Stage::Writing { number }) => Cell::new(format!("has sent its write of {}", number + 1), Ink::Plain),
         });
         if world.is_paused(node) {
             cells.push(Cell::new("paused", Ink::Pending));
@@ -83,16 +102,24 @@ impl Holders {
         step.show(CLIENTS, &node.to_string(), cells);
     }
 
-    fn tell_request(&self, world: &World<Msg>, exchange: &Exchange<Msg>, step: &mut Step) {
+    fn tell_request(&mut self, world: &World<Msg>, exchange: &Exchange<Msg>, step: &mut Step) {
         let Input::Message { from: client, message } = &exchange.input else { return };
         let disk = world.node(STORAGE).disk();
         let (before, fence) = (self.number, disk.fence);
+        let is_awaited = |token| world.actor::<Client>(*client).is_some_and(|it| it.token() == Some(token));
+        let is_copy = match *message {
+            Msg::Write(token, number) if disk.writes != self.writes => !self.written.insert((*client, token, number)),
+            _ => false,
+        };
         match (message, exchange.sent().next()) {
             (_, Some((_, Msg::Rejected(token)))) => step.key(format!(
                 "The storage rejects {client}: its token {token} is older than token {fence}, which the storage has seen."
             )),
-            (Msg::Read(_), _) => step.routine(format!("{client} reads the number {before}.")),
+            (Msg::Read(token), _) if is_awaited(*token) => step.routine(format!("{client} reads the number {before}.")),
             (Msg::Write(..), _) if disk.writes == self.writes => {}
+            (Msg::Write(_, number), _) if is_copy && *number <= before => step.harm(format!(
+                "A late copy of a write of {client} sets the number to {number} again. The number was {before} already, so an addition is lost."
+            )),
             (Msg::Write(_, number), _) if *number <= before => step.harm(format!(
                 "{client} writes {number}, based on a number that it read too long ago. The number was {before} already, so an addition is lost."
             )),
@@ -102,14 +129,25 @@ impl Holders {
     }
 
     fn follow_storage(&mut self, world: &World<Msg>, step: &mut Step) {
-        if let Some((STORAGE, exchange)) = world.last_exchange() {
+        if let Some((STORAGE, exchange)) = finished_exchange(world) {
             self.tell_request(world, exchange, step);
         }
         let disk = world.node(STORAGE).disk();
-        (self.number, self.writes) = (disk.number, disk.writes);
+        let confirmed = world.confirmed(STORAGE).writes;
+        if confirmed < self.confirmed {
+            self.forgotten += self.confirmed - confirmed;
+            step.harm(format!(
+                "The storage loses additions that it has confirmed: the number falls from {} back to {}.",
+                self.number, disk.number
+            ));
+        }
+        self.confirmed = confirmed;
+        self.number = disk.number;
+        self.writes = disk.writes;
+        let additions = disk.writes + self.forgotten;
         let mut number = vec![Cell::new(disk.number.to_string(), Ink::Plain)];
-        if disk.number < disk.writes {
-            number.push(Cell::new(format!("should be {}", disk.writes), Ink::Wrong));
+        if disk.number < additions {
+            number.push(Cell::new(format!("should be {additions}"), Ink::Wrong));
         }
         step.show(NUMBER, "number", number);
         let fence = Cell::new(format!("token {}", disk.fence), Ink::Plain);
@@ -121,9 +159,9 @@ impl Narrator<Msg> for Holders {
     const TABLES: &[&str] = &[SERVICE, CLIENTS, NUMBER];
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let before = self.holder;
+        let before = (self.holder, self.is_closed);
         self.follow_lock(world, step);
-        let has_all_changed = before != self.holder || world.has_fault_changed();
+        let has_all_changed = before != (self.holder, self.is_closed) || world.has_fault_changed();
         for (node, client) in world.actors::<Client>() {
             if has_all_changed || world.changed().contains(&node) {
                 self.show_client(node, client, world, step);

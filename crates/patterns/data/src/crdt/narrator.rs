@@ -6,15 +6,15 @@ use super::replica::Replica;
 use super::types::Dot;
 use super::{Answer, Config, HELD_BACK, Op, UPDATES};
 use crate::keyspace::narrator::{CLIENTS, Clients, after_arrivals};
-use crate::keyspace::{self, Guarantee, Load};
+use crate::keyspace::{self, Guarantee, Key, Load};
 use crate::once::Once;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const VALUES: &str = "What each replica would answer";
 const MOST_ROWS: usize = 7;
@@ -34,6 +34,10 @@ pub(super) struct Values {
     counts: OrderedMap<NodeId, u32>,
     /// The update whose acknowledgement was last sent to each client.
     replies: OrderedMap<NodeId, Dot>,
+    /// The number of each client's last request that was applied, and its update.
+    applied: OrderedMap<NodeId, (u64, Dot)>,
+    /// The additions of each item to a set, each with the first removal that has seen it. Only a planted bug needs them.
+    additions: OrderedMap<Key, Vec<(Dot, Option<Dot>)>>,
     acknowledged: Vec<Dot>,
     lost: usize,
     /// When to count what a crash has destroyed.
@@ -90,9 +94,21 @@ impl Values {
             Input::Start if world.incarnation(node) > 0 && !self.config.durable => {
                 step.key(format!("{node} restarts empty, because it has kept its data only in memory."));
             }
-            Input::Message { from, .. } if exchange.has_counted(UPDATES) => {
-                step.routine(format!("{node} applies an update of {from}, without asking the other replicas."));
-                self.on_update(world, node, replica.sessions.get(&from).map(|(_, dot)| *dot), step);
+            Input::Message { from, message: Msg::Request(number, op) } if exchange.has_counted(UPDATES) => {
+                let Some(&(_, dot)) = replica.sessions.get(&from) else { return };
+                let earlier = self.applied.insert(from, (number, dot)).filter(|old| old.0 == number && old.1 != dot);
+                let survives = |(_, old)| world.running::<Replica>().any(|(_, it)| it.document.seen().contains(old));
+                if earlier.is_some_and(survives) {
+                    step.harm(format!(
+                        "{node} has forgotten a request of {from} in its restart, and applies it a second time."
+                    ));
+                } else {
+                    step.routine(format!("{node} applies an update of {from}, without asking the other replicas."));
+                }
+                self.on_update(world, node, dot, step);
+                if self.config.bug.is_some() {
+                    self.note_set_update(replica, op, dot);
+                }
             }
             Input::Message { from, .. } if gained > 1 && self.parted.is_some() => {
                 step.key(format!("{node} gets {gained} updates from {from}, and merges them into its own value."));
@@ -104,9 +120,32 @@ impl Values {
         }
     }
 
-    fn on_update(&mut self, world: &World<Msg>, node: NodeId, dot: Option<Dot>, step: &mut Step) {
+    fn note_set_update(&mut self, replica: &Replica, op: Op, dot: Dot) {
+        match op {
+            Op::Add(key) => self.additions.entry(key).or_default().push((dot, None)),
+            Op::Remove(key) => {
+                for (addition, removal) in self.additions.entry(key).or_default() {
+                    if removal.is_none() && replica.document.seen().contains(*addition) {
+                        *removal = Some(dot);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether a replica has an item, although it knows of a removal for each addition that it has seen.
+    fn has_returned(&self, replica: &Replica, query: Op, answer: &Answer) -> bool {
+        let (Op::Contains(key), Answer::Contains(true)) = (query, answer) else { return false };
+        let seen = replica.document.seen();
+        let additions = self.additions.get(&key).into_iter().flatten().rev();
+        let mut known = additions.filter(|(addition, _)| seen.contains(*addition)).peekable();
+        known.peek().is_some() && known.all(|(_, removal)| removal.is_some_and(|dot| seen.contains(dot)))
+    }
+
+    fn on_update(&mut self, world: &World<Msg>, node: NodeId, dot: Dot, step: &mut Step) {
         let peers = || world.running::<Replica>().filter(|(peer, _)| *peer != node);
-        if let Some((peer, _)) = peers().find(|(_, peer)| dot.is_some_and(|dot| peer.document.seen().contains(dot)))
+        if let Some((peer, _)) = peers().find(|(_, peer)| peer.document.seen().contains(dot))
             && !std::mem::replace(&mut self.has_reused_dot, true)
         {
             step.harm(format!(
@@ -170,6 +209,9 @@ impl Values {
             let mut cells = vec![Cell::new("down", Ink::Quiet)];
             if let Some((_, own)) = running.iter().find(|(replica, _)| *replica == node) {
                 let cell = |(place, (query, answer)): (usize, (&Op, &Answer))| {
+                    if world.actor(node).is_some_and(|replica| self.has_returned(replica, *query, answer)) {
+                        return Cell::new(words(*query, answer), Ink::Wrong);
+                    }
                     let agrees = running.iter().all(|(_, other)| other.get(place) == Some(answer));
                     Cell::new(words(*query, answer), if agrees { Ink::Plain } else { Ink::Pending })
                 };
@@ -209,7 +251,7 @@ impl Narrator<Msg> for Values {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         self.follow_clients(world, step);
         let mut has_changed = false;
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             self.follow_replica(world, node, exchange, step);
             let merges = matches!(exchange.input, Input::Start | Input::Message { message: Msg::Changes(_), .. });
             has_changed = merges || exchange.has_counted(UPDATES);
@@ -217,6 +259,8 @@ impl Narrator<Msg> for Values {
         for node in world.changed().iter().filter(|node| !world.is_up(**node)) {
             if self.counts.remove(node).is_some() {
                 self.count_at = Some(after_arrivals(world));
+                // A removal that the crash has undone may pass its number on to another update.
+                self.additions.values_mut().flatten().for_each(|(_, removal)| *removal = None);
                 has_changed = true;
             }
         }

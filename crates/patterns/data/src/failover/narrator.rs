@@ -8,12 +8,13 @@ use crate::replication::log::{Contents, Term};
 use crate::replication::message::Call;
 use crate::replication::narrator::{Replicas, Store, TABLES};
 use crate::replication::properties::surviving;
+use crate::replication::stream::Primary;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 
 impl Store<Msg> for Config {
     fn groups(&self) -> Vec<Vec<NodeId>> {
@@ -30,6 +31,10 @@ impl Store<Msg> for Config {
 
     fn term(disk: &Disk, _: usize) -> Option<Term> {
         server::current(disk)
+    }
+
+    fn primary(world: &World<Msg>, node: NodeId) -> Option<&Primary<Msg>> {
+        world.actor::<server::Server>(node)?.primary.as_ref()
     }
 
     fn call(message: &Msg) -> Option<&Call> {
@@ -85,7 +90,7 @@ impl Narrator<Msg> for Failovers {
     const TABLES: &[&str] = TABLES;
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        if let Some((node, exchange)) = world.last_exchange()
+        if let Some((node, exchange)) = finished_exchange(world)
             && world.node(node).role() == "monitor"
         {
             self.follow_monitor(world, node, exchange, step);

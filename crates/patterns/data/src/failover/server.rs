@@ -13,7 +13,7 @@ use faultlab_core::engine::NodeId;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Server {
     pub(super) config: Config,
-    primary: Option<Primary<Msg>>,
+    pub(super) primary: Option<Primary<Msg>>,
     saver: Option<Saver>,
 }
 

@@ -41,6 +41,8 @@ pub(crate) struct Clients {
     /// The places of the lost writes.
     lost: OrderedSet<usize>,
     failures: u64,
+    /// The writes that were given up, and may take effect or not.
+    unknown: u64,
     once: Once,
 }
 
@@ -66,7 +68,10 @@ impl Clients {
                     if *outcome == Outcome::Ok {
                         successes.push(self.succeed(*client, place, op, values, step));
                     } else if answer.is_some() {
-                        self.failures += 1;
+                        match op.written().is_some() && *outcome == Outcome::Unknown {
+                            true => self.unknown += 1,
+                            false => self.failures += 1,
+                        }
                         self.once.key(world, step, failure(op, *outcome).to_owned());
                     }
                 }
@@ -104,6 +109,9 @@ impl Clients {
         });
         if stale.is_none() && backward.is_none() {
             step.routine(match found {
+                Some(found) if values.iter().flatten().count() > 1 => format!(
+                    "{client} reads {key}, and gets {found}. These are siblings: the store has kept concurrent writes side by side."
+                ),
                 Some(found) => format!("{client} reads {key}, and gets {found}."),
                 None => format!("{client} reads {key}, and finds no value."),
             });
@@ -152,7 +160,9 @@ impl Clients {
         step.show(CLIENTS, "writes", writes);
         self.show_reads(Ink::Wrong, step);
         let failures = (self.failures > 0).then(|| Cell::new(format!("{} failed", self.failures), Ink::Pending));
-        step.show(CLIENTS, "requests", Vec::from_iter(failures));
+        let unknown =
+            (self.unknown > 0).then(|| Cell::new(format!("{} with unknown outcome", self.unknown), Ink::Pending));
+        step.show(CLIENTS, "requests", failures.into_iter().chain(unknown).collect());
     }
 
     pub(crate) fn show_reads(&self, ink_of_stale: Ink, step: &mut Step) {

@@ -73,7 +73,7 @@ impl<P: Replicated> Primary<P> {
         }
     }
 
-    fn has_replicas(&self, now: LocalTime) -> bool {
+    pub(crate) fn has_replicas(&self, now: LocalTime) -> bool {
         let heard = self.replicas.iter().filter_map(|replica| replica.heard);
         heard.filter(|heard| now.since(*heard) <= self.durability.max_lag).count()
             >= self.durability.min_replicas as usize

@@ -11,12 +11,13 @@ use crate::once::Once;
 use crate::replication::log::Term;
 use crate::replication::message::{Call, Reply};
 use crate::replication::narrator::{Replicas, Store, TABLES};
+use crate::replication::stream::Primary;
 use faultlab_core::actor::{Actor, Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 
 impl Store<Msg> for Config {
     fn groups(&self) -> Vec<Vec<NodeId>> {
@@ -33,6 +34,10 @@ impl Store<Msg> for Config {
 
     fn term(disk: &Disk, shard: usize) -> Option<Term> {
         disk.map.terms.get(shard).copied()
+    }
+
+    fn primary(world: &World<Msg>, node: NodeId) -> Option<&Primary<Msg>> {
+        world.actor::<Server>(node)?.primary.as_ref()
     }
 
     fn call(message: &Msg) -> Option<&Call> {
@@ -82,7 +87,7 @@ impl Slots {
         if !self.replicas.set_stopped(node, is_stopped) || !is_primary {
             return;
         }
-        let starts = world.last_exchange().is_some_and(|(_, exchange)| exchange.input == Input::Start);
+        let starts = finished_exchange(world).is_some_and(|(_, exchange)| exchange.input == Input::Start);
         let failed = map.primaries().find(|primary| self.config.full_coverage && server.has_failed(*primary));
         step.key(match failed {
             _ if !is_stopped => format!("{node} serves requests again."),
@@ -155,7 +160,7 @@ impl Narrator<Msg> for Slots {
     const TABLES: &[&str] = TABLES;
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             self.follow_exchange(world, node, exchange, step);
         }
         for &node in world.changed() {

@@ -11,8 +11,8 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const SAGAS: &str = "Sagas and their steps";
 
@@ -131,7 +131,7 @@ impl Sagas {
     }
 
     /// A write is on the disk, where no crash undoes it.
-    fn writes(&mut self, node: NodeId, write: &Write, ledger: &Ledger, step: &mut Step) {
+    fn writes(&mut self, node: NodeId, write: &Write, world: &World<Msg>, step: &mut Step) {
         let deal = match *write {
             Write::Start { deal, .. }
             | Write::Begin { deal, .. }
@@ -146,8 +146,18 @@ impl Sagas {
         let Some(saga) = self.board.get_mut(deal) else { return };
         let number = saga.number;
         let position = saga.stages().take_while(|(other, _)| *other != node).count() + 1;
+        let ledger = &world.confirmed(node).books.ledger;
         match *write {
-            Write::Call { phase: Phase::Forward, locks, .. } => take(saga, node, position, locks, step),
+            Write::Call { phase: Phase::Forward, locks, .. } => {
+                take(saga, node, position, locks, step);
+                let log = self.orchestrator.map(|orchestrator| &world.confirmed(orchestrator).log);
+                if !saga.has_ended && log.is_some_and(|log| !log.open.contains(deal) && log.done(deal).is_none()) {
+                    saga.harm(
+                        step,
+                        format!("Saga {number} takes a step, although it is not in the orchestrator's log."),
+                    );
+                }
+            }
             Write::Call { phase: Phase::Back, .. } => compensate(saga, node, position, ledger, step),
             Write::Call { .. } if saga.stage(node) == Progress::Pending => saga.set(node, Progress::Done),
             // Without a barrier, a copy of a step that is already taken can fail too.
@@ -178,7 +188,7 @@ impl Sagas {
 fn take(saga: &mut Transaction<Progress>, node: NodeId, position: usize, locks: bool, step: &mut Step) {
     let number = saga.number;
     if saga.stage(node).is_taken() {
-        saga.harm(step, format!("{node} takes step {position} of saga {number} a second time."));
+        saga.repeat(step, format!("{node} takes step {position} of saga {number} a second time."));
     } else if saga.has_ended {
         saga.set(node, Progress::Stranded);
         saga.harm(
@@ -208,7 +218,7 @@ fn compensate(saga: &mut Transaction<Progress>, node: NodeId, position: usize, l
         // A wrong compensation is told once.
         Progress::Overcompensated => {}
         Progress::Compensated => {
-            saga.harm(step, format!("{node} compensates step {position} of saga {number} a second time."))
+            saga.repeat(step, format!("{node} compensates step {position} of saga {number} a second time."))
         }
         Progress::NotTaken | Progress::Failed | Progress::Barred => {
             saga.harm(step, format!("{node} compensates step {position} of saga {number}, which it has never taken."));
@@ -238,18 +248,19 @@ impl Narrator<Msg> for Sagas {
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let crashed = self.board.advance(world);
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             self.receives(node, exchange, step);
             exchange.sent().for_each(|(to, message)| self.sends(node, to, message, exchange, step));
         }
         for &node in world.changed() {
-            let ledger = &world.confirmed(node).books.ledger;
-            world.became_confirmed(node).iter().for_each(|write| self.writes(node, write, ledger, step));
+            world.became_confirmed(node).iter().for_each(|write| self.writes(node, write, world, step));
         }
         if let Some(orchestrator) = self.orchestrator.filter(|node| !world.confirmed(*node).log.open.is_empty()) {
             if crashed.contains(&orchestrator) {
                 step.key("The orchestrator crashes. The unfinished sagas in its log wait for its return.");
-            } else if world.last_exchange().is_some_and(|(node, it)| node == orchestrator && it.input == Input::Start) {
+            } else if finished_exchange(world)
+                .is_some_and(|(node, it)| node == orchestrator && it.input == Input::Start)
+            {
                 step.key("The orchestrator restarts. Its log says where each unfinished saga must continue.");
             }
         }

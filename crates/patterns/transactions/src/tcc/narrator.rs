@@ -11,8 +11,8 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const TRANSACTIONS: &str = "Transactions and their reservations";
 
@@ -29,6 +29,8 @@ enum Branch {
     LateTryRefused,
     /// It is reserved for a transaction that has ended.
     Hanging,
+    /// A disk that was wiped, or has lied, has lost the reservation.
+    Forgotten,
     /// It is released, although the transaction is confirmed.
     Lost,
 }
@@ -44,6 +46,7 @@ impl Stage for Branch {
             Self::CancelledEarly => (format!("{node}: cancelled before its try"), Ink::Plain),
             Self::LateTryRefused => (format!("{node}: late try refused"), Ink::Done),
             Self::Hanging => (format!("{node}: still reserved"), Ink::Wrong),
+            Self::Forgotten => (format!("{node}: reservation lost"), Ink::Wrong),
             Self::Lost => (format!("{node}: released, not confirmed"), Ink::Wrong),
         };
         Cell::new(text, ink)
@@ -145,6 +148,21 @@ impl Reservations {
         }
     }
 
+    /// Tells of the reservations that a crash has taken from a participant's disk.
+    fn crashes(&mut self, world: &World<Msg>, node: NodeId, step: &mut Step) {
+        let ledger = &world.confirmed(node).books.ledger;
+        for deal in self.board.open() {
+            let Some(transaction) = self.board.get_mut(deal) else { continue };
+            let mut balances = transaction.lines(node).iter().map(|line| ledger.balance(line.item));
+            if transaction.stage(node) == Branch::Reserved && balances.all(|it| it.held == 0 && it.promised == 0) {
+                let number = transaction.number;
+                transaction.set(node, Branch::Forgotten);
+                transaction
+                    .key(step, format!("{node} has lost its reservation for transaction {number} in the crash."));
+            }
+        }
+    }
+
     /// A write is on the disk, where no crash undoes it.
     fn writes(&mut self, node: NodeId, write: &Write, step: &mut Step) {
         let (Write::Call { deal, runs: true, .. }
@@ -174,6 +192,10 @@ impl Reservations {
 fn carry_out(transaction: &mut Transaction<Branch>, node: NodeId, phase: Phase, may_expire: bool, step: &mut Step) {
     let number = transaction.number;
     match (phase, transaction.stage(node)) {
+        (Phase::Forward, Branch::Confirmed) if transaction.has_ended => {
+            transaction.set(node, Branch::Hanging);
+            transaction.repeat(step, format!("A late copy of a try reaches {node} after transaction {number} has ended. {node} reserves its part a second time."));
+        }
         (Phase::Forward, _) if transaction.has_ended => {
             transaction.set(node, Branch::Hanging);
             transaction.harm(step, format!("A late try reaches {node} after transaction {number} has ended. {node} reserves anyway, and the reservation is left hanging."));
@@ -183,12 +205,15 @@ fn carry_out(transaction: &mut Transaction<Branch>, node: NodeId, phase: Phase, 
             transaction.set(node, Branch::Reserved);
             transaction.tell(step, format!("{node} accepts the try of transaction {number}, and reserves its part."));
         }
+        (Phase::Onward, before)
+            if before == Branch::Confirmed || before == Branch::Hanging && transaction.is_repeated =>
+        {
+            transaction.set(node, Branch::Confirmed);
+            transaction.repeat(step, format!("{node} confirms transaction {number} again, and books its part twice."));
+        }
         (Phase::Onward, Branch::Reserved | Branch::Hanging) => {
             transaction.set(node, Branch::Confirmed);
             transaction.tell(step, format!("{node} confirms transaction {number}, which makes its reservation final."));
-        }
-        (Phase::Onward, Branch::Confirmed) => {
-            transaction.harm(step, format!("{node} confirms transaction {number} again, and books its part twice."));
         }
         (Phase::Onward, _) => {
             transaction.set(node, Branch::Confirmed);
@@ -242,7 +267,7 @@ impl Narrator<Msg> for Reservations {
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let crashed = self.board.advance(world);
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             exchange.sent().for_each(|(to, message)| self.sends(node, to, message, exchange, step));
         }
         for &node in world.changed() {
@@ -250,6 +275,9 @@ impl Narrator<Msg> for Reservations {
             if world.became_confirmed(node).iter().any(|write| matches!(write, Write::Forget { .. })) {
                 self.forgets(world, node, step);
             }
+        }
+        for &node in crashed.iter().filter(|node| world.rollbacks(**node) > 0) {
+            self.crashes(world, node, step);
         }
         if crashed.contains(&self.manager) && !world.confirmed(self.manager).log.open.is_empty() {
             step.key("The manager crashes. The unfinished transactions in its log wait for its return.");

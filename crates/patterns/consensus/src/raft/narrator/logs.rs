@@ -50,6 +50,7 @@ impl Logs {
         }
     }
 
+    /// Returns whether the server has just become the leader.
     pub(super) fn follow(
         &mut self,
         node: NodeId,
@@ -57,7 +58,7 @@ impl Logs {
         disk: &RaftDisk<Store>,
         input: &Input<Msg>,
         step: &mut Step,
-    ) {
+    ) -> bool {
         self.follow_log(node, disk, *input == Input::Start, step);
         self.follow_applied(node, core.applied(), disk, step);
         let seen = self.servers.entry(node).or_default();
@@ -68,6 +69,7 @@ impl Logs {
                 self.check_new_leader(node, disk, step);
             }
         }
+        core.leads() && !has_led
     }
 
     fn follow_log(&mut self, node: NodeId, disk: &RaftDisk<Store>, has_restarted: bool, step: &mut Step) {

@@ -24,7 +24,9 @@ pub(super) struct Reads {
 }
 
 impl Reads {
-    pub(super) fn follow(&mut self, world: &World<Msg>, step: &mut Step) {
+    /// Returns the stale reads that have ended in this step.
+    pub(super) fn follow(&mut self, world: &World<Msg>, step: &mut Step) -> Vec<OpId> {
+        let mut stale = Vec::new();
         for event in world.history() {
             match *event {
                 HistoryEvent::Invoke { id, op, .. } => self.begin(id, op),
@@ -42,8 +44,11 @@ impl Reads {
                     if let Some((key, (index, value))) = read
                         && revision < index
                         && output != Output::Value(value)
-                        && self.missed.insert(key, index) != Some(index)
                     {
+                        stale.push(id);
+                        if self.missed.insert(key, index) == Some(index) {
+                            continue;
+                        }
                         step.harm(format!(
                             "{client} reads the key {key}, and misses a write that was acknowledged before the read began."
                         ));
@@ -51,6 +56,7 @@ impl Reads {
                 }
             }
         }
+        stale
     }
 
     fn begin(&mut self, id: OpId, op: Op) {

@@ -9,6 +9,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::finished_exchange;
 
 #[derive(Default)]
 pub(super) struct Votes {
@@ -37,7 +38,7 @@ impl Votes {
                 }
             }
         }
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         let Some((_, disk)) = core_of(world, node) else { return };
         let voter = self.voters.entry(node).or_default();
         let free_before = std::mem::replace(&mut voter.free_from, free_from(disk));

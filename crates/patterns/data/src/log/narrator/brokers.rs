@@ -10,6 +10,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 use std::sync::Arc;
 
 pub(super) const TITLE: &str = "The replicas, and the offsets at which their logs end";
@@ -20,6 +21,8 @@ pub(super) struct Brokers {
     metadata: Arc<Metadata>,
     /// Where each replica ended after the last step, and whether it led.
     replicas: OrderedMap<(NodeId, Partition), (Offset, bool)>,
+    /// The high watermark that the chosen leader of each partition had last.
+    watermarks: OrderedMap<Partition, Offset>,
     /// So many partitions have rows.
     shown: u32,
 }
@@ -27,7 +30,12 @@ pub(super) struct Brokers {
 impl Brokers {
     pub(super) fn new(config: &Config) -> Self {
         let shown = (MOST_ROWS / config.copies().max(1)).max(1).min(config.partitions);
-        Self { metadata: Arc::new(Metadata::initial(config)), replicas: OrderedMap::new(), shown }
+        Self {
+            metadata: Arc::new(Metadata::initial(config)),
+            replicas: OrderedMap::new(),
+            watermarks: OrderedMap::new(),
+            shown,
+        }
     }
 
     pub(super) fn step(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
@@ -68,8 +76,13 @@ impl Brokers {
         step: &mut Step,
     ) {
         let end = world.node(node).disk().log(partition).end().offset;
-        let state = broker.replicas().find(|replica| replica.partition == partition).map(|replica| replica.state);
+        let replica = broker.replicas().find(|replica| replica.partition == partition);
+        let state = replica.map(|replica| replica.state);
         let leads = state.is_some_and(|state| state.leader == Some(node));
+        let is_chosen = self.metadata.partitions.get(partition as usize).is_some_and(|it| it.leader == Some(node));
+        if let Some(replica) = replica.filter(|_| leads && is_chosen) {
+            self.watermarks.insert(partition, replica.watermark);
+        }
         let (before, led) = self.replicas.insert((node, partition), (end, leads)).unwrap_or_default();
         if leads && !led {
             let sentence =
@@ -81,7 +94,7 @@ impl Brokers {
         if end >= before {
             return;
         }
-        step.key(match world.last_exchange().map(|(_, exchange)| &exchange.input) {
+        step.key(match finished_exchange(world).map(|(_, exchange)| &exchange.input) {
             Some(Input::Message { from, message: Msg::Fetched { .. } }) => format!(
                 "{node} truncates partition {partition} from offset {before} back to {end}, to match the log of its leader {from}."
             ),
@@ -153,14 +166,18 @@ impl Brokers {
         let Some(decided) = self.metadata.partitions.get(partition as usize) else { return Vec::new() };
         let replica = world.actor::<Broker>(node).and_then(|it| it.replicas().find(|it| it.partition == partition));
         let leading = replica.filter(|replica| replica.state.leader == Some(node));
+        let end = world.node(node).disk().log(partition).end().offset;
+        let has_lost = world.rollbacks(node) > 0 && self.watermarks.get(&partition).is_some_and(|mark| end < *mark);
         let role = match leading {
             _ if !world.is_up(node) => Cell::new("down", Ink::Quiet),
             Some(_) if decided.leader == Some(node) => Cell::new("leader", Ink::Done),
             Some(_) => Cell::new("old leader", Ink::Pending),
+            None if decided.isr.contains(node.0) && has_lost => {
+                Cell::new("listed as in sync, but has lost records", Ink::Wrong)
+            }
             None if decided.isr.contains(node.0) => Cell::new("in sync", Ink::Plain),
             None => Cell::new("out of sync", Ink::Pending),
         };
-        let end = world.node(node).disk().log(partition).end().offset;
         let mut cells = vec![role, Cell::new(format!("offset {end}"), Ink::Plain)];
         cells.extend(leading.map(|replica| Cell::new(format!("high watermark {}", replica.watermark), Ink::Plain)));
         cells

@@ -1,14 +1,16 @@
 //! Which consumer reads which partition, and from where.
 
+use crate::log::broker::Broker;
 use crate::log::consumer::Consumer;
 use crate::log::protocol::set::Set;
 use crate::log::protocol::{Msg, Offset, Partition, Timer};
 use crate::log::{Config, EXPIRED};
 use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::NodeId;
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 pub(super) const TITLE: &str = "The consumers, and the offsets that they have reached";
 const MOST_ROWS: u32 = 4;
@@ -20,11 +22,13 @@ pub(super) struct Group {
     members: OrderedMap<NodeId, (Set, bool)>,
     /// Up to where any consumer has processed each partition.
     processed: OrderedMap<Partition, Offset>,
+    /// The offsets beyond the end of a log at which consumers have polled.
+    beyond: OrderedSet<(Partition, Offset)>,
 }
 
 impl Group {
     pub(super) fn step(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
-        if let Some((_, exchange)) = world.last_exchange()
+        if let Some((_, exchange)) = finished_exchange(world)
             && let Input::Timer(Timer::Session(consumer)) = exchange.input
             && exchange.has_counted(EXPIRED)
         {
@@ -33,12 +37,31 @@ impl Group {
                 "The coordinator has not heard from {consumer} for {timeout}, and removes it from the group."
             ));
         }
+        self.follow_poll(world, step);
         for &node in world.changed() {
             let Some(consumer) = world.actor::<Consumer>(node) else { continue };
             self.follow_member(world, node, consumer, step);
             self.follow_offsets(node, consumer, step);
             self.members.insert(node, (consumer.owned, consumer.role() == "consumer"));
             self.show(config, world, step);
+        }
+    }
+
+    /// Tells of a consumer that has read further than the latest leader's log goes.
+    fn follow_poll(&mut self, world: &World<Msg>, step: &mut Step) {
+        let Some((node, exchange)) = finished_exchange(world) else { return };
+        let Input::Message { from: consumer, message: Msg::Poll { partition, from } } = exchange.input else { return };
+        let end = world.node(node).disk().log(partition).end().offset;
+        if end >= from {
+            return;
+        }
+        let state = |broker: &Broker| broker.replicas().find(|it| it.partition == partition).map(|it| it.state);
+        let Some(own) = world.actor(node).and_then(state).filter(|own| own.leader == Some(node)) else { return };
+        let is_latest = world.running().filter_map(|(_, broker)| state(broker)).all(|other| other.epoch <= own.epoch);
+        if is_latest && self.beyond.insert((partition, from)) {
+            step.harm(format!(
+                "{consumer} has read partition {partition} up to offset {from}, but the leader's log now ends at {end}. It will skip the new records in between."
+            ));
         }
     }
 

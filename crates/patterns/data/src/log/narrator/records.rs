@@ -11,6 +11,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 pub(super) const TITLE: &str = "What the producers were told";
 
@@ -49,7 +50,7 @@ impl Records {
         for event in world.history() {
             match *event {
                 HistoryEvent::Invoke { id, client, op, .. } => _ = self.open.insert(id, (client, op)),
-                HistoryEvent::Return { id, ret, .. } => self.end(world, id, ret, step),
+                HistoryEvent::Return { id, ret, .. } => self.end(config, world, id, ret, step),
             }
         }
         self.tell_batches(config, world, step);
@@ -103,11 +104,14 @@ impl Records {
         }
     }
 
-    fn end(&mut self, world: &World<Msg>, id: OpId, answer: Option<Answer>, step: &mut Step) {
+    fn end(&mut self, config: &Config, world: &World<Msg>, id: OpId, answer: Option<Answer>, step: &mut Step) {
         let Some((producer, op)) = self.open.remove(&id) else { return };
         match answer {
             Some(Answer::Written { offset }) => {
-                step.routine(format!("{producer} is told that its write is stored at offset {offset}."));
+                let partition = config.partition_of(op.keys().start);
+                step.routine(format!(
+                    "{producer} is told that its write is stored at offset {offset} of partition {partition}."
+                ));
             }
             Some(Answer::Sent | Answer::Committed) => {}
             Some(Answer::Unknown) => {
@@ -132,7 +136,7 @@ impl Records {
     }
 
     fn tell_batches(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         if exchange.has_counted(DEDUPLICATED) {
             self.once.key(world, step, format!("{node} recognises a repeated batch, and does not append it again."));
         }
@@ -156,7 +160,7 @@ impl Records {
         let mut cells = vec![Cell::new(total, Ink::Plain)];
         cells.extend((missing > 0).then_some(damage));
         if !self.duplicated.is_empty() {
-            cells.push(Cell::new(format!("{} written twice", self.duplicated.len()), Ink::Wrong));
+            cells.push(Cell::new(format!("{} written more than once", self.duplicated.len()), Ink::Wrong));
         }
         step.show(TITLE, "records", cells);
     }

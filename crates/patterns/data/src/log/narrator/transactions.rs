@@ -9,6 +9,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 #[derive(Default)]
 pub(super) struct Transactions {
@@ -27,7 +28,7 @@ impl Transactions {
         }
         let states = &world.node(coordinator).disk().transactions;
         let before = std::mem::replace(&mut self.states, states.clone());
-        let Some((_, exchange)) = world.last_exchange().filter(|(node, _)| *node == coordinator) else { return };
+        let Some((_, exchange)) = finished_exchange(world).filter(|(node, _)| *node == coordinator) else { return };
         for (id, new) in states {
             if let Some(old) = before.get(id) {
                 self.tell(records, &exchange.input, old, new, step);

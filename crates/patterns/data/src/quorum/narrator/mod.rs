@@ -16,8 +16,8 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const KEYS: &str = "What the replicas of some keys have";
 const MOST_KEYS: usize = 5;
@@ -32,8 +32,8 @@ pub(super) struct Copies {
     shown: Vec<Key>,
     /// The keys whose replicas differ.
     differing: OrderedSet<Key>,
-    /// The latest damage to each key, in a few words.
-    harmed: OrderedMap<Key, &'static str>,
+    /// The kinds of damage to each key, in a few words.
+    harmed: OrderedMap<Key, OrderedSet<&'static str>>,
     /// The timestamp with which each value was last sent to a replica.
     timestamps: OrderedMap<(Key, Option<Value>), LocalTime>,
     /// The acknowledged values that no concurrent one has hidden, and how many others there are.
@@ -83,7 +83,7 @@ impl Copies {
                 _ => None,
             }));
         }
-        let Some((_, exchange)) = world.last_exchange() else { return keys };
+        let Some((_, exchange)) = finished_exchange(world) else { return keys };
         if exchange.has_counted(JOINS) {
             self.count_at = Some(after_arrivals(world));
         }
@@ -134,7 +134,7 @@ impl Copies {
     }
 
     fn mark_harmed(&mut self, key: Key, damage: &'static str, step: &mut Step) {
-        self.harmed.insert(key, damage);
+        self.harmed.entry(key).or_default().insert(damage);
         let victim = self.shown.iter().find(|shown| !self.harmed.contains_key(*shown)).or(self.shown.first());
         if let Some(&victim) = victim {
             self.replace(victim, key, step);
@@ -198,7 +198,7 @@ impl Copies {
         step.show(KEYS, "all keys", vec![summary]);
         for &key in &self.shown {
             let mut cells = cells::of_key(&self.config, world, key, &self.replicas(world, key));
-            cells.extend(self.harmed.get(&key).map(|damage| Cell::new(*damage, Ink::Wrong)));
+            cells.extend(self.harmed.get(&key).into_iter().flatten().map(|damage| Cell::new(*damage, Ink::Wrong)));
             step.show(KEYS, &key.to_string(), cells);
         }
         let hidden = Cell::new(format!("{} hidden by concurrent ones", self.hidden), Ink::Wrong);

@@ -8,9 +8,10 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::finished_exchange;
 
 pub(super) fn tell(config: &Config, world: &World<Msg>, once: &mut Once, step: &mut Step) {
-    let Some((node, exchange)) = world.last_exchange() else { return };
+    let Some((node, exchange)) = finished_exchange(world) else { return };
     let mut sentences = Vec::new();
     if let Input::Message { from, message } = &exchange.input {
         sentences.extend(on_message(world, node, *from, message));

@@ -6,6 +6,7 @@ mod writes;
 use super::Replicated;
 use super::log::Term;
 use super::message::Call;
+use super::stream::Primary;
 use crate::keyspace::narrator::CLIENTS;
 use crate::keyspace::{Key, Value};
 use faultlab_core::engine::NodeId;
@@ -29,6 +30,9 @@ pub(crate) trait Store<P: Replicated> {
 
     /// The term in which a server of this group takes part; `None` while it is fenced.
     fn term(disk: &P::Disk, group: usize) -> Option<Term>;
+
+    /// The memory of a server that acts as the primary.
+    fn primary(world: &World<P>, node: NodeId) -> Option<&Primary<P>>;
 
     fn call(message: &P) -> Option<&Call>;
 }

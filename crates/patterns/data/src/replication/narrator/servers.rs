@@ -1,7 +1,6 @@
 //! Who acts as the primary, and how far each replica is.
 
 use super::Store;
-use crate::keyspace::Answer;
 use crate::once::Once;
 use crate::replication::Replicated;
 use crate::replication::log::Term;
@@ -11,6 +10,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 pub(super) const TITLE: &str = "The servers, and how far their logs go";
 
@@ -66,7 +66,7 @@ impl Servers {
                 step.show(TITLE, &node.to_string(), Vec::new());
             }
         }
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             self.follow_calls::<P, S>(world, node, exchange, step);
         }
         for &node in world.changed() {
@@ -89,7 +89,7 @@ impl Servers {
         if is_primary {
             self.newest[group] = self.newest[group].max(term);
         }
-        let starts = world.last_exchange().is_some_and(|(_, exchange)| exchange.input == Input::Start);
+        let starts = finished_exchange(world).is_some_and(|(_, exchange)| exchange.input == Input::Start);
         match (was_primary, is_primary, term) {
             (false, true, _) if starts && world.incarnation(node) == 0 => {
                 step.routine(format!("{node} starts as the primary."));
@@ -129,6 +129,12 @@ impl Servers {
         exchange: &Exchange<P>,
         step: &mut Step,
     ) {
+        if let Some(server) = self.servers.get_mut(&node).filter(|server| server.misses_replicas)
+            && S::primary(world, node).is_some_and(|primary| primary.has_replicas(world.steady_clock(node)))
+        {
+            server.misses_replicas = false;
+            step.key(format!("{node} hears from enough replicas again, so it accepts writes."));
+        }
         for (to, message) in exchange.sent() {
             match (S::call(message), self.servers.get_mut(&node)) {
                 (Some(Call::Request(..)), _) => {
@@ -139,10 +145,6 @@ impl Servers {
                 (Some(Call::Response(_, Reply::Refused("NOREPLICAS"))), Some(server)) if !server.misses_replicas => {
                     server.misses_replicas = true;
                     step.key(format!("{node} has not heard from enough replicas lately, so it refuses writes."));
-                }
-                (Some(Call::Response(_, Reply::Done(Answer::Done))), Some(server)) if server.misses_replicas => {
-                    server.misses_replicas = false;
-                    step.key(format!("{node} acknowledges writes again."));
                 }
                 _ => {}
             }

@@ -12,6 +12,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 #[derive(Default)]
 pub(super) struct Writes {
@@ -154,7 +155,7 @@ impl Writes {
 }
 
 fn tell_full_copy<P: Replicated>(world: &World<P>, step: &mut Step) {
-    if let Some((node, exchange)) = world.last_exchange()
+    if let Some((node, exchange)) = finished_exchange(world)
         && let Input::Message { from, .. } = exchange.input
         && exchange.has_counted(FULL_SYNCS)
     {

@@ -30,7 +30,7 @@ pub(super) const RESTART_DELAY: Span = Span::from_secs(2);
 pub(super) struct Server {
     pub(super) config: Config,
     shard: Shard,
-    primary: Option<Primary<Msg>>,
+    pub(super) primary: Option<Primary<Msg>>,
     /// What it knows of each server. Its own entry is never suspected.
     peers: Vec<Peer>,
     /// The latest epoch of an election that it knows.

@@ -1,6 +1,7 @@
 //! The table of accounts: a few balances, and whether the money of all accounts adds up.
 
 use super::ACCOUNTS;
+use super::transaction::repeated_cell;
 use crate::business::{Amount, Balance, Business, Item, Ledger, Party};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -15,6 +16,8 @@ pub(super) struct Accounts {
     total: Amount,
     /// The money that open transactions do not explain; below zero if some is missing.
     surplus: Amount,
+    /// Whether a step has taken effect twice, so that balances may be wrong although their total is right.
+    pub(super) has_repeats: bool,
     ever_overdrawn: OrderedSet<Item>,
     last_overdrawn: Option<(NodeId, Item)>,
     shown: Vec<(NodeId, Item)>,
@@ -30,6 +33,7 @@ impl Accounts {
             opening,
             total: opening,
             surplus: 0,
+            has_repeats: false,
             ever_overdrawn: OrderedSet::new(),
             last_overdrawn: None,
             shown: Vec::new(),
@@ -100,6 +104,7 @@ impl Accounts {
             ..0 => cells.push(Cell::new(format!("${} credited in advance", -in_transit), Ink::Pending)),
         }
         cells.push(match self.surplus {
+            0 if self.has_repeats => repeated_cell(),
             0 => Cell::new("adds up", Ink::Done),
             1.. => Cell::new(format!("${} too much", self.surplus), Ink::Wrong),
             ..0 => Cell::new(format!("${} missing", -self.surplus), Ink::Wrong),
@@ -130,11 +135,12 @@ pub(crate) fn balance_cells(item: Item, Balance { free, held, promised }: Balanc
     let amount = |amount: Amount| if is_money(item) { dollars(amount) } else { amount.to_string() };
     let mut cells = vec![match free {
         ..0 => Cell::new(format!("{}, overdrawn", amount(free)), Ink::Wrong),
+        _ if held != 0 => Cell::new(format!("{} available", amount(free)), Ink::Plain),
         _ if is_money(item) => Cell::new(dollars(free), Ink::Plain),
         _ => Cell::new(format!("{free} left"), Ink::Plain),
     }];
     if held != 0 {
-        cells.push(Cell::new(format!("{} more reserved", amount(held)), Ink::Pending));
+        cells.push(Cell::new(format!("{} reserved", amount(held)), Ink::Pending));
     }
     if promised != 0 {
         cells.push(Cell::new(format!("{} incoming", amount(promised)), Ink::Pending));

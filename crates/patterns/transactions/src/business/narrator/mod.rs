@@ -44,6 +44,8 @@ pub(crate) struct Board<S> {
     in_transit: Amount,
     accounts: Accounts,
     down: OrderedSet<NodeId>,
+    /// How often each node had lost confirmed writes at its last crash.
+    rollbacks: OrderedMap<NodeId, u32>,
     now: Time,
     next_sample: Time,
     next_trouble: Time,
@@ -69,6 +71,7 @@ impl<S: Stage> Board<S> {
             in_transit: 0,
             accounts: Accounts::new(business),
             down: OrderedSet::new(),
+            rollbacks: OrderedMap::new(),
             now: Time::ZERO,
             next_sample: Time::ZERO,
             next_trouble: Time::ZERO,
@@ -87,6 +90,11 @@ impl<S: Stage> Board<S> {
             } else if self.down.insert(node) {
                 crashed.push(node);
                 self.exact_until = self.now + REFRESH_INTERVAL;
+                if self.rollbacks.insert(node, world.rollbacks(node)).unwrap_or(0) < world.rollbacks(node) {
+                    let booked =
+                        self.transactions.values_mut().filter(|it| it.stage(node).booking() == Booking::Booked);
+                    booked.for_each(|transaction| transaction.rolled_back = Some(node));
+                }
             }
         }
         crashed
@@ -149,6 +157,7 @@ impl<S: Stage> Board<S> {
             self.last_troubled = Some(number);
             self.next_trouble = self.now + SAMPLE_INTERVAL;
         }
+        self.accounts.has_repeats |= transaction.is_repeated;
         if transaction.is_damaged && self.damaged.insert(number) {
             self.last_damaged = Some(number);
         }

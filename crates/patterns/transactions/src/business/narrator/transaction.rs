@@ -42,6 +42,10 @@ pub(crate) struct Transaction<S> {
     is_followed: bool,
     is_troubled: bool,
     pub(super) is_damaged: bool,
+    /// Whether one of its steps has taken effect twice. The total of the money may hide that.
+    pub(crate) is_repeated: bool,
+    /// A participant that had booked its part, and has then lost confirmed writes.
+    pub(super) rolled_back: Option<NodeId>,
     pub(super) has_new_trouble: bool,
     /// Whether its trouble is told even if it is not followed.
     pub(super) may_interrupt: bool,
@@ -63,6 +67,8 @@ impl<S: Stage> Transaction<S> {
             is_followed: false,
             is_troubled: false,
             is_damaged: false,
+            is_repeated: false,
+            rolled_back: None,
             has_new_trouble: false,
             may_interrupt: false,
             sentences: Vec::new(),
@@ -137,6 +143,12 @@ impl<S: Stage> Transaction<S> {
         }
     }
 
+    /// Tells of a step that takes effect a second time.
+    pub(crate) fn repeat(&mut self, step: &mut Step, sentence: String) {
+        self.is_repeated = true;
+        self.harm(step, sentence);
+    }
+
     fn is_new(&mut self, sentence: &str) -> bool {
         let is_new = self.sentences.iter().all(|told| told != sentence);
         if is_new {
@@ -198,6 +210,10 @@ impl<S: Stage> Transaction<S> {
         let mut cells = vec![Cell::new(purpose, Ink::Plain)];
         cells.extend(self.stage_cells());
         cells.extend(self.status.clone());
+        cells.extend(self.is_repeated.then(repeated_cell));
+        cells.extend(
+            self.rolled_back.map(|node| Cell::new(format!("{node} may have lost it in a crash"), Ink::Pending)),
+        );
         cells
     }
 
@@ -226,6 +242,10 @@ impl<S: Stage> Transaction<S> {
         let receivers: Vec<_> = lines().filter(|line| line.effect() > 0).map(|line| line.item.to_string()).collect();
         Purpose::Transfer { amount: -debit.effect(), from: debit.item, to: receivers.join(", ") }
     }
+}
+
+pub(super) fn repeated_cell() -> Cell {
+    Cell::new("a step took effect twice", Ink::Wrong)
 }
 
 enum Purpose {

@@ -52,8 +52,11 @@ impl Transfers {
 
     /// No node notices a lost message, so an event counts as lost when it is on no disk and must have arrived by now.
     pub(super) fn find_lost(&mut self, world: &World<Msg>, step: &mut Step) {
+        if let Some(end) = world.fault_free_since().filter(|_| world.has_fault_changed()) {
+            self.arrivals_end = end;
+        }
         while let Some(&(id, since)) = self.at_risk.front() {
-            let since = since.max(world.last_fault_change().unwrap_or(Time::ZERO));
+            let since = since.max(world.last_fault_change().unwrap_or(Time::ZERO)).max(self.arrivals_end);
             let delays = world.slowest_ever().max(world.slowest()).times(DELAYS_UNTIL_LOST);
             if world.now().since(since) <= world.on_slowest_clock(self.publish_delay) + delays || may_hold_up(world) {
                 return;
@@ -71,9 +74,9 @@ impl Transfers {
     }
 }
 
-/// Whether a fault may be holding an event back for any length of time: a clogged link, a pause, or a stalled disk.
+/// Whether a fault may be holding an event back for any length of time: a clogged link, a late copy, a pause, or a stalled disk.
 fn may_hold_up(world: &World<Msg>) -> bool {
-    let is_clogged = || world.stats().kinds().values().any(|kind| kind.clogged > 0);
+    let is_late = || world.stats().kinds().values().any(|kind| kind.clogged > 0 || kind.duplicated > 0);
     let is_stalled = |node| world.is_paused(node) || world.unconfirmed(node) > 0;
-    world.fault_free_since().is_none() && (is_clogged() || world.ids().any(is_stalled))
+    world.fault_free_since().is_none() && (is_late() || world.ids().any(is_stalled))
 }

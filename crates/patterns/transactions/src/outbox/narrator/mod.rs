@@ -14,8 +14,8 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 use leg::Leg;
 use std::collections::VecDeque;
 
@@ -30,6 +30,8 @@ pub(super) struct Transfers {
     publish_delay: Span,
     /// Events of which no disk had a copy, and since when.
     at_risk: VecDeque<(EventId, Time)>,
+    /// When the messages and their late copies will have arrived that were under way at the end of the last fault.
+    arrivals_end: Time,
 }
 
 /// The payer's bank has the first part of a transfer.
@@ -50,6 +52,7 @@ impl Transfers {
             publishing: config.publishing,
             publish_delay: config.publish_delay,
             at_risk: VecDeque::new(),
+            arrivals_end: Time::ZERO,
         }
     }
 
@@ -62,7 +65,9 @@ impl Transfers {
                 return self.board.begin(*deal, node, &parts, step);
             }
             Msg::Paid { deal, committed: true } => {
-                if let Some(transfer) = self.board.get_mut(*deal).filter(|it| it.stage(node) != Leg::Debited) {
+                if let Some(transfer) =
+                    self.board.get_mut(*deal).filter(|it| !matches!(it.stage(node), Leg::Debited | Leg::Unpaid))
+                {
                     transfer.set(node, Leg::Committing);
                     transfer.outcome = None;
                 }
@@ -111,7 +116,12 @@ impl Transfers {
         match (write, leg.booking() == Booking::Booked) {
             (Write::Accept { .. }, false) => {
                 transfer.set(receiver, Leg::AtBroker);
-                transfer.tell(step, format!("The broker stores the event of transfer {number} for {receiver}."));
+                match payer(transfer) {
+                    Some((bank, Leg::Untouched | Leg::Committing)) => transfer.harm(step, format!(
+                        "The broker stores the event of transfer {number} for {receiver}, although {bank} has not committed the transfer yet."
+                    )),
+                    _ => transfer.tell(step, format!("The broker stores the event of transfer {number} for {receiver}.")),
+                }
             }
             (Write::Consume { .. }, false) => {
                 transfer.set(receiver, Leg::Credited);
@@ -120,7 +130,7 @@ impl Transfers {
             }
             (Write::Consume { .. }, true) => {
                 transfer.set(receiver, Leg::CreditedAgain);
-                transfer.harm(
+                transfer.repeat(
                     step,
                     format!("{node} receives the event of transfer {number} again, and credits the money again."),
                 );
@@ -194,10 +204,10 @@ impl Transfers {
     }
 }
 
-/// Tells of a credit whose debit has failed.
+/// Tells of a credit whose debit has failed, or is not on the disk yet.
 fn check_payment(transfer: &mut Transaction<Leg>, step: &mut Step) {
     let number = transfer.number;
-    if let Some((bank, Leg::Undone | Leg::Refused)) = payer(transfer)
+    if let Some((bank, Leg::Untouched | Leg::Committing | Leg::Undone | Leg::Refused)) = payer(transfer)
         && let Some(receiver) = transfer.find(|leg| leg.booking() == Booking::Booked)
     {
         transfer.set(bank, Leg::Unpaid);
@@ -213,7 +223,7 @@ impl Narrator<Msg> for Transfers {
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let crashed = self.board.advance(world);
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             exchange.sent().for_each(|(to, message)| self.sends(node, to, message, exchange, step));
         }
         for &node in world.changed() {

@@ -15,6 +15,8 @@ pub(super) enum Branch {
     Unreached,
     /// It is the only participant, so there is no vote.
     Alone,
+    /// It takes the transaction for an earlier one with the same id.
+    Ignored,
     Waiting,
     Locked,
     LockRefused,
@@ -41,6 +43,7 @@ impl Stage for Branch {
         let (text, ink) = match self {
             Self::Unreached => (format!("{node}: not started"), Ink::Quiet),
             Self::Alone => (format!("{node}: decides alone"), Ink::Plain),
+            Self::Ignored => (format!("{node}: ignores a reused id"), Ink::Plain),
             Self::Waiting => (format!("{node}: waits for a lock"), Ink::Pending),
             Self::Locked => (format!("{node}: holds locks"), Ink::Pending),
             Self::LockRefused => (format!("{node}: lock refused"), Ink::Plain),
@@ -93,6 +96,7 @@ impl Branch {
             _ => None,
         });
         match (self, state, participant.working.get(txn)) {
+            (Self::Unreached | Self::Ignored, Some(State::Committed), _) => Self::Ignored,
             (Self::InDoubt { since, .. }, Some(State::Prepared | State::PreCommitted), _) => {
                 Self::InDoubt { since, is_pre_committed }
             }

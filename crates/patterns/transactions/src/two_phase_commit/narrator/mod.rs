@@ -8,28 +8,31 @@ use super::coordinator::{Coordinator, Stage};
 use super::disk::Write;
 use super::message::{Answer, Msg};
 use super::participant::Participant;
-use super::txn::{Decision, Txn};
+use super::txn::{Decision, Serial, Txn};
 use crate::business::narrator::{ACCOUNTS, Board, Transaction, balance_cells};
 use crate::business::{Balance, Item, Part, Party};
 use branch::Branch;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const TRANSACTIONS: &str = "Transactions and their votes";
 
 pub(super) struct Votes {
     config: Config,
     board: Board<Branch>,
+    /// The request of each client for which a transaction was begun last.
+    serials: OrderedMap<NodeId, Serial>,
 }
 
 impl Votes {
     pub(super) fn new(config: &Config) -> Self {
         let board = Board::new(&config.business, TRANSACTIONS, |number| format!("transaction {number}"));
-        Self { config: config.clone(), board }
+        Self { config: config.clone(), board, serials: OrderedMap::new() }
     }
 
     fn coordinator_of(&self, txn: Txn) -> NodeId {
@@ -50,13 +53,24 @@ impl Votes {
         });
         for &txn in coordinator.touched() {
             let active = coordinator.active.get(txn);
-            if let (Some(active), &Input::Message { from: client, message: Msg::Begin { .. } }) =
+            if let (Some(active), &Input::Message { from: client, message: Msg::Begin { serial, .. } }) =
                 (active, &exchange.input)
             {
                 let parts = active.parts.iter().map(|it| Part { party: Party(it.node.0), lines: it.lines.clone() });
                 // A coordinator that has lost its disk counts from the beginning again.
                 self.board.reuse(txn.deal());
                 self.board.begin(txn.deal(), client, &parts.collect::<Vec<_>>(), step);
+                if self.serials.insert(client, serial) == Some(serial)
+                    && let Some(transaction) = self.board.get_mut(txn.deal())
+                {
+                    let number = transaction.number;
+                    transaction.tell(
+                        step,
+                        format!(
+                            "This is a retry of its last request, which {node} begins anew as transaction {number}."
+                        ),
+                    );
+                }
             }
             let Some(transaction) = self.board.get_mut(txn.deal()) else { continue };
             match active.map(|active| active.stage) {
@@ -110,13 +124,27 @@ fn end_alone(transaction: &mut Transaction<Branch>, node: NodeId, is_committed: 
         return;
     }
     transaction.set(node, if is_committed { Branch::Committed } else { Branch::Aborted });
-    transaction.tell(step, format!("{node} is the only participant of transaction {number}, and has decided alone."));
+    transaction.tell(
+        step,
+        match is_committed {
+            true => {
+                format!("{node} is the only participant of transaction {number}, and has committed it without a vote.")
+            }
+            false => {
+                format!("{node} is the only participant of transaction {number}, and has aborted it without a vote.")
+            }
+        },
+    );
+}
+
+fn abort_cell(coordinator: NodeId) -> Cell {
+    Cell::new(format!("{coordinator}: abort"), Ink::Plain)
 }
 
 fn abort(transaction: &mut Transaction<Branch>, node: NodeId, is_timeout: bool, step: &mut Step) {
     let number = transaction.number;
     transaction.outcome = Some(false);
-    transaction.status = Some(Cell::new(format!("{node}: abort"), Ink::Plain));
+    transaction.status = Some(abort_cell(node));
     match transaction.find(|branch| branch == Branch::Waiting) {
         _ if !is_timeout => transaction.tell(step, format!("{node} aborts transaction {number}.")),
         Some(participant) => transaction.key(
@@ -153,7 +181,7 @@ impl Narrator<Msg> for Votes {
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let crashed = self.board.advance(world);
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             match world.actor::<Coordinator>(node) {
                 Some(coordinator) => self.coordinator_acts(node, coordinator, exchange, step),
                 None => self.participant_acts(world, node, exchange, step),

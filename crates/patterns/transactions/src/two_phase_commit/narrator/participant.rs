@@ -1,7 +1,7 @@
 //! What is told of participants: their votes, their doubts, and whom their locks keep waiting.
 
-use super::Votes;
 use super::branch::{Branch, check_atomicity, holds_locks};
+use super::{Votes, abort_cell};
 use crate::business::narrator::Transaction;
 use crate::two_phase_commit::config::Phases;
 use crate::two_phase_commit::message::{Msg, Timer};
@@ -37,6 +37,13 @@ impl Votes {
             let after = before.next(txn, participant, state, exchange, world.now());
             if after != before {
                 transaction.set(node, after);
+                // A coordinator that has restarted presumes an abort, and has no step of its own for it.
+                if after == Branch::Aborted
+                    && before.is_in_doubt()
+                    && matches!(exchange.input, Input::Message { from, .. } if from == coordinator)
+                {
+                    transaction.status = Some(abort_cell(coordinator));
+                }
                 tell_change(transaction, node, before, &exchange.input, obstacle, step);
                 check_atomicity(transaction, coordinator, step);
             }
@@ -138,6 +145,9 @@ fn tell_change(
             transaction.tell(step, format!("{node} refuses transaction {number}, because another one holds a lock that it needs."));
         }
         (Branch::Locked, _) if before == Branch::Waiting && transaction.outcome.is_none() => transaction.tell(step, format!("Transaction {number} gets its locks at {node}.")),
+        (Branch::Ignored, _) => transaction.key(step, format!(
+            "{node} ignores transaction {number}, because it has already committed another one with the same id."
+        )),
         (Branch::VotedNo, _) => {
             transaction.tell(step, format!("{node} votes no on transaction {number}, because too little is available."));
         }
@@ -151,7 +161,7 @@ fn tell_change(
         (Branch::InDoubt { .. }, _) if *input != Input::Start => transaction
             .tell_always(step, format!("{node} votes yes on transaction {number}, and is in doubt until it hears the decision.")),
         (Branch::Aborted, _) if matches!(input, Input::Timer(_)) => transaction
-            .key(step, format!("{node} has not voted on transaction {number} in time, so it aborts it and releases its locks.")),
+            .key(step, format!("{node} is not asked for its vote on transaction {number} in time, so it aborts it and releases its locks.")),
         _ => {}
     }
 }

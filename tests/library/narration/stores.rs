@@ -1,0 +1,119 @@
+//! Hard cases for the narrators of consensus, data and transactions.
+
+use super::assert_told;
+
+const BANKS: &str = "config.business = { banks = 2, accounts = 1, balance = 100 }";
+const TRANSFER: &str = r#"operation = [{ at = "100ms", client = "c1", ask = "transfer 30 a1 -> a2" }]"#;
+
+/// A scenario with one client, in which a message takes 50 ms.
+fn scenario(pattern: &str, duration: &str, lines: &[&str]) -> String {
+    let lines = lines.join("\n");
+    format!(
+        "title = 'case'\npattern = '{pattern}'\nseed = 1\nduration = '{duration}'\nworkload.clients = 1\nnetwork.latency = '50ms'\n{lines}"
+    )
+}
+
+#[test]
+fn a_step_whose_write_fails_is_not_told() {
+    let echo = ["workload.requests = 1", "fault = [{ at = '10ms', for = '400ms', disk_full = 'server' }]"];
+    assert_told(&scenario("echo", "400ms", &echo), &["c1 sends request 1"], &["recognises"]);
+    let crdt = [
+        "config = { nodes = 2, data = 'set' }",
+        "operation = [{ at = '100ms', client = 'c1', ask = 'add k1' }]",
+        "fault = [{ at = '50ms', disk_full = 'n1' }]",
+    ];
+    assert_told(&scenario("crdt", "500ms", &crdt), &["down"], &["applies an update"]);
+}
+
+#[test]
+fn a_stalled_disk_holds_a_vote_back() {
+    let lines = [BANKS, TRANSFER, "fault = [{ at = '280ms', for = '1s', stall = 'bank2' }]"];
+    assert_told(&scenario("two_phase_commit", "1s", &lines), &["The disk of bank2 is stalled"], &["disk of bank1"]);
+}
+
+#[test]
+fn a_damaged_reply_is_wrong() {
+    let lines = ["workload.requests = 1", "fault = [{ at = '0s', corrupt_silently = { to = 'c1', share = '100%' } }]"];
+    assert_told(&scenario("echo", "500ms", &lines), &["accepts a wrong reply"], &["gets the reply"]);
+}
+
+#[test]
+fn an_event_is_not_lost_while_a_copy_travels() {
+    let lines = [
+        BANKS,
+        TRANSFER,
+        "config.publishing = 'commit-then-publish'",
+        "fault = [
+            { at = '100ms', for = '300ms', late_copy = { to = 'broker', by = '1s' } },
+            { at = '190ms', for = '100ms', crash = 'broker' },
+        ]",
+    ];
+    assert_told(&scenario("outbox", "2s", &lines), &["credits the money"], &["lost", "went wrong"]);
+}
+
+#[test]
+fn an_event_that_overtakes_its_commit_is_harm() {
+    let stall = "fault = [{ at = '100ms', for = '1s', stall = 'bank1' }]";
+    let lines = [BANKS, TRANSFER, "config.publishing = 'publish-then-commit'", stall];
+    assert_told(&scenario("outbox", "1s", &lines), &["has not committed the transfer yet", "$30 too much"], &[]);
+}
+
+#[test]
+fn a_transfer_that_is_booked_twice_is_marked() {
+    let lines = [
+        BANKS,
+        TRANSFER,
+        "config.keep = '500ms'",
+        "config.scan_interval = '200ms'",
+        "fault = [{ at = '0s', for = '1s', late_copy = { by = '3s' } }]",
+    ];
+    let told = ["books its part twice", "a step took effect twice"];
+    assert_told(&scenario("tcc", "4s", &lines), &told, &["left hanging"]);
+}
+
+#[test]
+fn a_wiped_disk_is_told() {
+    let lock = [
+        "operation = [{ at = '100ms', client = 'c1', ask = 'Add' }]",
+        "fault = [{ at = '2s', for = '100ms', crash = 'storage', wipe = true }]",
+    ];
+    assert_told(&scenario("lock", "3s", &lock), &["falls from 1 back to 0", "should be 1"], &[]);
+    let two_phase_commit = [
+        BANKS,
+        "operation = [
+            { at = '100ms', client = 'c1', ask = 'transfer 30 a1 -> a2' },
+            { at = '1s', client = 'c1', ask = 'transfer 10 a2 -> a1' },
+        ]",
+        "fault = [{ at = '600ms', for = '100ms', crash = 'coordinator', wipe = true }]",
+    ];
+    assert_told(&scenario("two_phase_commit", "2s", &two_phase_commit), &["bank1: ignores a reused id"], &[]);
+}
+
+#[test]
+fn a_write_without_an_answer_has_not_failed() {
+    let lines = [
+        "operation = [{ at = '100ms', client = 'c1', ask = 'put k1=1' }]",
+        "fault = [{ at = '0s', drop = { to = 'c1' } }]",
+    ];
+    assert_told(&scenario("failover", "1s", &lines), &["1 with unknown outcome"], &["1 failed"]);
+}
+
+#[test]
+fn a_primary_accepts_writes_when_its_replicas_are_back() {
+    let lines = [
+        "config.min_replicas = 2",
+        "operation = [{ at = '700ms', client = 'c1', ask = 'put k1=1' }]",
+        "fault = [{ at = '100ms', for = '1500ms', crash = 'n3' }]",
+    ];
+    assert_told(&scenario("failover", "2s", &lines), &["so it refuses writes", "so it accepts writes"], &[]);
+}
+
+#[test]
+fn raft_shows_its_requests_and_invents_no_reason_for_a_crash() {
+    let lines = [
+        "config = { nodes = 3, election_timeout = '300ms..600ms', heartbeat = '100ms' }",
+        "operation = [{ at = '1s', client = 'c1', ask = 'put k1=1' }]",
+        "fault = [{ at = '900ms', disk_full = 'n1' }]",
+    ];
+    assert_told(&scenario("raft", "3s", &lines), &["c1: put k1 = 1", "acknowledged"], &["its own removal"]);
+}
