@@ -11,12 +11,17 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_kit::{Fixed, Real};
 use faultlab_scenario::Narrator;
-use faultlab_scenario::drawing::Step;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+const MODEL: &str = "The model of the server";
+
+/// Of more clients, a sentence has only the number.
+const MOST_NAMES: usize = 4;
 
 /// A client holds up a round if it takes more than so many times as long as half of the clients.
 const SLOW: u64 = 3;
 
-/// What is told only once about a client.
+/// What is a key event only once for each client.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Habit {
     Lies,
@@ -97,7 +102,7 @@ impl Story {
                 }
                 Input::Timer(_) if is_liar => step.routine(format!("{node} sends another false update.")),
                 Input::Timer(_) => step.routine(format!("{node} has trained the model, and sends its update.")),
-                Input::Start => step.key(format!("{node} restarts, and has lost its training for this round.")),
+                Input::Start => step.key(format!("{node} restarts, and has lost its unfinished training.")),
                 _ => step.routine(format!("{node} abandons its training, because a later round has begun.")),
             }
         }
@@ -121,18 +126,27 @@ impl Story {
                     step.key(format!("The server has waited {wait} for the update of {from}. Half of the clients had answered after {usual}."));
                 }
             }
-            Input::Timer(Timer::Deadline) => {
-                for (client, (job, _)) in self.round.asked.iter().filter(|(_, (_, has_answered))| !has_answered) {
-                    if self.told.insert((*client, Habit::MissesDeadlines)) {
-                        step.key(format!(
-                            "The deadline of round {} passes without an update from {client}.",
-                            job.round
-                        ));
-                    }
-                }
-            }
+            Input::Timer(Timer::Deadline) => self.tell_deadline(step),
             _ => {}
         }
+    }
+
+    fn tell_deadline(&mut self, step: &mut Step) {
+        let mut missing = Vec::new();
+        let mut is_news = false;
+        for (client, _) in self.round.asked.iter().filter(|(_, (_, has_answered))| !has_answered) {
+            missing.push(client.to_string());
+            is_news |= self.told.insert((*client, Habit::MissesDeadlines));
+        }
+        let round = self.round.number;
+        let sentence = match missing.len() {
+            0 => return,
+            1..=MOST_NAMES => {
+                format!("The deadline of round {round} passes without an update from {}.", missing.join(", "))
+            }
+            count => format!("The deadline of round {round} passes, and {count} updates are missing."),
+        };
+        if is_news { step.key(sentence) } else { step.routine(sentence) }
     }
 
     fn tell_updates(&mut self, round: u64, after: &Checkpoint, step: &mut Step) {
@@ -172,6 +186,12 @@ impl Story {
             self.damage = Damage::Poisoned;
             step.harm(format!("The server has mixed false updates into model {version}, which is worse than an untrained one. It gets {percent}% of the test right."));
         }
+        let ink = if self.damage == Damage::None { Ink::Plain } else { Ink::Wrong };
+        let cells = vec![
+            Cell::new(format!("model {version}"), Ink::Plain),
+            Cell::new(format!("{percent}% of the test right"), ink),
+        ];
+        step.show(MODEL, "latest", cells);
         if self.federation.is_finished(after) {
             step.key(match score.worst {
                 (class, 0) if self.damage == Damage::None => format!(
@@ -190,10 +210,9 @@ impl Story {
             self.tell_model(after, step);
         }
         let discarded = world.stats().note(DISCARDED_ROUNDS.name);
-        if std::mem::replace(&mut self.discarded_rounds, discarded) < discarded
-            && !std::mem::replace(&mut self.is_discarding, true)
-        {
-            step.key("The server has too little from its clients for a new model, and discards the round.");
+        if std::mem::replace(&mut self.discarded_rounds, discarded) < discarded {
+            let sentence = "The server has too little from its clients for a new model, and discards the round.";
+            if std::mem::replace(&mut self.is_discarding, true) { step.routine(sentence) } else { step.key(sentence) }
         }
     }
 }

@@ -27,6 +27,8 @@ enum Condition {
 struct Pace {
     resumed: Time,
     waiting: Option<(NodeId, Time)>,
+    /// Its longest wait that has been told.
+    longest: Span,
 }
 
 pub(super) struct Story {
@@ -61,13 +63,17 @@ impl Story {
             (None, Some((source, since))) => {
                 let waited = now.since(since);
                 // Every barrier takes a moment. It matters when a core waits longer than it works.
-                if waited > since.since(pace.resumed) && self.told.insert((source, Condition::HoldsUp)) {
+                let matters = waited > since.since(pace.resumed) && waited > pace.longest / 2;
+                let is_record = waited > pace.longest.times(3) / 2;
+                if matters && (self.told.insert((source, Condition::HoldsUp)) || is_record) {
+                    pace.longest = pace.longest.max(waited);
                     let waited = Span::from_micros(waited.as_nanos().div_ceil(1_000));
                     step.key(format!(
                         "{node} could not go on for {waited}, because it had to wait for the spikes of {source}."
                     ));
                 }
-                *pace = Pace { resumed: now, waiting: None };
+                pace.resumed = now;
+                pace.waiting = None;
             }
             (None, None) => {}
         }
@@ -88,12 +94,18 @@ impl Story {
 
 impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        // A paused core is held up by its pause, and not by another core.
+        if world.has_fault_changed() {
+            for (_, pace) in self.paces.iter_mut().filter(|(node, _)| world.is_paused(**node)) {
+                pace.waiting = None;
+            }
+        }
         let Some((node, exchange)) = world.last_exchange() else { return };
         self.tell_drops(node, exchange, step);
         let Some(core) = world.actor::<Core>(node) else { return };
         match exchange.input {
             Input::Start if world.incarnation(node) > 0 => {
-                self.paces.insert(node, Pace { resumed: world.now(), waiting: None });
+                self.paces.insert(node, Pace { resumed: world.now(), ..Pace::default() });
                 self.told.remove(&(node, Condition::FiresWrongly));
                 step.trouble(node, None);
                 step.key(format!("{node} restarts, and computes everything again from step 0."));

@@ -4,7 +4,7 @@ use super::Config;
 use super::message::{Fired, Msg, Step};
 use super::processor::Core;
 use super::reference::{Reference, lacking};
-use faultlab_core::engine::Span;
+use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::Observer;
 use faultlab_scenario::drawing::{Axis, Drawing, Ink, Panel, Point, Shape, seconds};
@@ -15,6 +15,8 @@ const ROWS: u32 = 300;
 const WINDOW: Step = 1_500;
 /// The steps in a bin of the population rate.
 const BIN: Step = 10;
+/// Of more spikes of one colour, an even sample is shown.
+const MOST_DOTS: usize = 20_000;
 
 const ONE_CORE: Ink = Ink::Series(0);
 const PROGRESS: Ink = Ink::Series(2);
@@ -25,12 +27,13 @@ pub(super) struct Raster {
     cores: Vec<Vec<Fired>>,
     /// The steps that all cores have computed.
     steps: Step,
-    progress: Vec<Point>,
+    /// When all cores had computed 0 steps, 1 step, and so on.
+    reached: Vec<Time>,
 }
 
 impl Raster {
     pub(super) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), cores: vec![Vec::new(); config.cores()], steps: 0, progress: vec![(0.0, 0.0)] }
+        Self { config: config.clone(), cores: vec![Vec::new(); config.cores()], steps: 0, reached: vec![Time::ZERO] }
     }
 
     fn milliseconds(&self, step: Step) -> f64 {
@@ -40,6 +43,25 @@ impl Raster {
     /// The spikes of the whole machine in a step.
     fn fired(&self, step: Step) -> Vec<u32> {
         self.cores.iter().flat_map(|log| log[step as usize].0.iter().copied()).collect()
+    }
+
+    /// Adds spikes bin by bin, so that a player shows each bin once it has been computed.
+    fn add_spikes(&self, panel: &mut Panel, spikes: &[(Step, u32)], ink: Ink, opacity: u8) {
+        let sample = Vec::from_iter(spikes.iter().step_by(spikes.len().div_ceil(MOST_DOTS).max(1)));
+        panel.left_out += spikes.len() - sample.len();
+        for bin in sample.chunk_by(|one, next| one.0 / BIN == next.0 / BIN) {
+            let dots = bin.iter().map(|(step, neuron)| (self.milliseconds(step + 1), f64::from(*neuron)));
+            let (last, _) = bin[bin.len() - 1];
+            panel.add(Shape::Dots(dots.collect()), ink).fade(opacity).since(self.reached[*last as usize + 1]);
+        }
+    }
+
+    /// Adds a line through the rates at the ends of the bins, likewise piece by piece.
+    fn add_rates(&self, panel: &mut Panel, rates: &[(Step, f64)], ink: Ink) {
+        for piece in rates.windows(2) {
+            let points = piece.iter().map(|(step, hertz)| (self.milliseconds(*step), *hertz));
+            panel.add(Shape::Line(points.collect()), ink).since(self.reached[piece[1].0 as usize]);
+        }
     }
 }
 
@@ -52,7 +74,7 @@ impl Observer<Msg, Drawing> for Raster {
             log.push(fired.clone());
             if self.cores.iter().all(|log| log.len() as Step > self.steps) {
                 self.steps += 1;
-                self.progress.push((seconds(world.now()), self.milliseconds(self.steps)));
+                self.reached.push(world.now());
             }
         }
     }
@@ -67,15 +89,14 @@ impl Observer<Msg, Drawing> for Raster {
         // A stride that 5 divides would show only excitatory neurons.
         let stride = (neurons.div_ceil(ROWS)..).find(|stride| !stride.is_multiple_of(5)).unwrap_or(1);
 
-        let [mut right, mut extra, mut missing, mut rate, mut reference_rate] = [const { Vec::<Point>::new() }; 5];
+        let [mut right, mut extra, mut missing] = [const { Vec::new() }; 3];
+        let [mut rate, mut reference_rate] = [const { Vec::new() }; 2];
         for first in (0..bins).map(|bin| from + bin * BIN) {
             let mut counts = [0; 2];
             for step in first..first + BIN {
                 let fired = self.fired(step);
                 let expected = reference.fired(step, 0..neurons);
-                let dot = |neuron: u32| {
-                    neuron.is_multiple_of(stride).then(|| (self.milliseconds(step + 1), f64::from(neuron)))
-                };
+                let dot = |neuron: u32| neuron.is_multiple_of(stride).then_some((step, neuron));
                 right.extend(fired.iter().copied().filter(|neuron| expected.contains(neuron)).filter_map(dot));
                 extra.extend(lacking(&fired, expected).filter_map(dot));
                 missing.extend(lacking(expected, &fired).filter_map(dot));
@@ -83,8 +104,8 @@ impl Observer<Msg, Drawing> for Raster {
                 counts[1] += expected.len();
             }
             let hertz = |count: usize| count as f64 * 1e3 / self.milliseconds(BIN) / f64::from(neurons);
-            rate.push((self.milliseconds(first + BIN), hertz(counts[0])));
-            reference_rate.push((self.milliseconds(first + BIN), hertz(counts[1])));
+            rate.push((first + BIN, hertz(counts[0])));
+            reference_rate.push((first + BIN, hertz(counts[1])));
         }
 
         let time = || Axis::Numbers("biological time, ms".into());
@@ -94,15 +115,16 @@ impl Observer<Msg, Drawing> for Raster {
         let baseline = vec![(self.milliseconds(from), 0.0), (self.milliseconds(from + bins * BIN), 0.0)];
         raster.add(Shape::Line(baseline.clone()), Ink::Quiet);
         rates.add(Shape::Line(baseline), Ink::Quiet);
-        raster.add(Shape::Dots(right), Ink::Plain);
+        self.add_spikes(&mut raster, &right, Ink::Plain, 100);
         if deviates.is_some() {
-            raster.add(Shape::Dots(missing), ONE_CORE).fade(50);
-            raster.add(Shape::Dots(extra), Ink::Wrong);
-            rates.add(Shape::Line(reference_rate), ONE_CORE);
+            self.add_spikes(&mut raster, &missing, ONE_CORE, 50);
+            self.add_spikes(&mut raster, &extra, Ink::Wrong, 100);
+            self.add_rates(&mut rates, &reference_rate, ONE_CORE);
         }
-        rates.add(Shape::Line(rate), Ink::Plain);
+        self.add_rates(&mut rates, &rate, Ink::Plain);
 
-        let mut points: Vec<Point> = self.progress.iter().copied().step_by(self.progress.len().div_ceil(500)).collect();
+        let sample = (0..).zip(&self.reached).step_by(self.reached.len().div_ceil(500));
+        let mut points: Vec<Point> = sample.map(|(step, time)| (seconds(*time), self.milliseconds(step))).collect();
         points.push((seconds(world.now()), self.milliseconds(self.steps)));
         let mut progress = Panel::new(Axis::Time, Axis::Numbers("computed, ms".into())).height(80);
         progress.add(Shape::Steps(points), PROGRESS);

@@ -6,8 +6,8 @@ use super::validator::Validator;
 use super::validator_set::Conduct;
 use super::{Config, NIL_PREVOTES};
 use faultlab_core::actor::{Actor, Input};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_kit::identity::Identity;
 use faultlab_scenario::Narrator;
@@ -27,8 +27,9 @@ enum Delay {
 struct Seen {
     position: (Height, Round),
     is_locked: bool,
-    /// Where it lacked votes at its last gossip, and how much power it had heard.
+    /// Where it lacks votes, and how much power it has heard.
     shortage: Option<((Height, Round), u32)>,
+    short_since: Time,
 }
 
 pub(super) struct Story {
@@ -93,6 +94,10 @@ impl Story {
         let before = std::mem::replace(&mut seen.position, position);
         let was_locked = std::mem::replace(&mut seen.is_locked, is_locked) && before.0 == height;
         let nil_prevotes = std::mem::replace(&mut self.nil_prevotes, world.stats().note(NIL_PREVOTES.name));
+        let shortage = validator.power_short_of_quorum().map(|power| (position, power));
+        if std::mem::replace(&mut seen.shortage, shortage) != shortage {
+            seen.short_since = world.now();
+        }
         if *input == Input::Start {
             return;
         }
@@ -119,15 +124,16 @@ impl Story {
             step.routine(format!("{node} counts enough prevotes for a proposal for block {height}, and locks on it."));
         }
         if *input == Input::Timer(Timer::Gossip) {
-            self.tell_shortage(node, validator, step);
+            self.tell_shortage(node, world, step);
         }
     }
 
-    fn tell_shortage(&mut self, node: NodeId, validator: &Validator, step: &mut Step) {
-        let shortage = validator.power_short_of_quorum().map(|power| (validator.position(), power));
-        let before = std::mem::replace(&mut self.nodes.entry(node).or_default().shortage, shortage);
-        // At a single look the votes may just be on their way.
-        if let Some(((height, round), power)) = shortage.filter(|_| shortage == before)
+    fn tell_shortage(&mut self, node: NodeId, world: &World<Msg>, step: &mut Step) {
+        let seen = self.nodes.entry(node).or_default();
+        // For a round trip, the votes may just be on their way.
+        let patience = self.config.gossip.max(world.slowest_ever().times(2));
+        if let Some(((height, round), power)) = seen.shortage
+            && world.now().since(seen.short_since) >= patience
             && self.delays.insert((height, round, Delay::TooFewVotes { power }))
         {
             let total = self.evidence.set.total();
@@ -166,7 +172,10 @@ impl Story {
         let is_first = !self.chain.contains_key(&height);
         let (first_block, first) = *self.chain.entry(height).or_insert((block, node));
         if is_first && self.delays.range((height, 0, Delay::NoProposal)..).next().is_some_and(|it| it.0 == height) {
-            step.key(format!("The chain grows again: {node} has committed block {height}."));
+            step.key(match height {
+                1 => format!("The chain begins at last: {node} has committed block 1."),
+                _ => format!("The chain grows again: {node} has committed block {height}."),
+            });
         }
         if first_block != block {
             self.has_forked = true;

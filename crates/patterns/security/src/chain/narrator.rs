@@ -11,7 +11,9 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
-use faultlab_scenario::drawing::Step;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+const SALES: &str = "The sales of the merchant";
 
 #[derive(Default)]
 pub(super) struct Story {
@@ -24,6 +26,10 @@ pub(super) struct Story {
     had_secret: bool,
     merchant_tip: BlockId,
     reversed: u64,
+    /// The payments for which the merchant has shipped, also those that it has forgotten.
+    shipped: OrderedSet<Transaction>,
+    sales_to_attacker: usize,
+    repeated_shipments: usize,
 }
 
 impl Story {
@@ -107,6 +113,43 @@ impl Story {
             1 => step.harm("The merchant has shipped the goods, but its chain now gives the coins of that payment back to the attacker."),
             payments => step.harm(format!("The merchant has shipped the goods for {payments} payments, but its chain now gives their coins back to the attacker.")),
         }
+        if self.reversed > before {
+            self.show_sales(step);
+        }
+    }
+
+    fn follow_shipments(&mut self, merchant: &Merchant, records: &[Record], step: &mut Step) {
+        let mut repeats = 0;
+        for record in records {
+            let Record::Accepted(payment) = record else { continue };
+            if self.shipped.insert(*payment) {
+                self.sales_to_attacker += usize::from(payment.is_by_attacker());
+                tell_shipment(merchant, payment, step);
+            } else {
+                repeats += 1;
+            }
+        }
+        self.repeated_shipments += repeats;
+        match repeats {
+            0 => {}
+            1 => step.harm("The merchant has lost its records, and ships the goods for an old payment again."),
+            _ => step.harm(format!(
+                "The merchant has lost its records, and ships the goods for {repeats} old payments again."
+            )),
+        }
+        if !records.is_empty() {
+            self.show_sales(step);
+        }
+    }
+
+    fn show_sales(&self, step: &mut Step) {
+        let shipped = |count: usize| (count > 0).then(|| Cell::new(format!("goods shipped: {count}"), Ink::Plain));
+        let gone = (self.reversed > 0).then(|| Cell::new(format!("payments gone: {}", self.reversed), Ink::Wrong));
+        let repeats = self.repeated_shipments;
+        let repeated = (repeats > 0).then(|| Cell::new(format!("shipped again: {repeats}"), Ink::Wrong));
+        step.show(SALES, "to customers", Vec::from_iter(shipped(self.shipped.len() - self.sales_to_attacker)));
+        step.show(SALES, "to the attacker", shipped(self.sales_to_attacker).into_iter().chain(gone).collect());
+        step.show(SALES, "after a crash", Vec::from_iter(repeated));
     }
 }
 
@@ -139,11 +182,7 @@ impl Narrator<Msg> for Story {
         }
         for id in world.changed() {
             let Some(merchant) = world.actor::<Merchant>(*id) else { continue };
-            for record in world.became_confirmed(*id) {
-                if let Record::Accepted(payment) = record {
-                    tell_shipment(merchant, payment, step);
-                }
-            }
+            self.follow_shipments(merchant, world.became_confirmed(*id), step);
         }
     }
 }

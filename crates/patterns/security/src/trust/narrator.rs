@@ -2,6 +2,7 @@
 
 use super::message::{AUTHORITY, Answer, CONTROL, Certificate, Change, Msg, Refusal, Roots, Timer};
 use super::proxy::Proxy;
+use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -22,11 +23,24 @@ pub(super) struct Story {
 struct Seen {
     /// How often it has asked for a certificate since it last got one.
     requests: u32,
-    has_expired: bool,
-    /// Why it was refused, until it is next accepted.
-    refusal: Option<Refusal>,
+    /// Its certificate that has expired, until it has a valid one.
+    expired: Option<Certificate>,
+    /// Why it was refused and whether that call had permission, until it is next accepted.
+    refusal: Option<(Refusal, bool)>,
+    /// How its last call ended.
+    answer: Option<Answer>,
     is_wrongly_accepted: bool,
-    serves_denied: bool,
+    /// Whether it knew of the withdrawal when it last served a caller without permission.
+    serves_denied: Option<bool>,
+}
+
+/// Whether a certificate has expired in truth, and not only by a clock that is ahead.
+fn has_expired(certificate: &Certificate, node: NodeId, world: &World<Msg>) -> bool {
+    certificate.not_after <= world.local_clock(node).min(world.steady_clock(AUTHORITY))
+}
+
+fn is_denied(node: NodeId, world: &World<Msg>) -> bool {
+    world.confirmed(CONTROL).withdrawn == Some(node)
 }
 
 impl Story {
@@ -63,8 +77,8 @@ impl Story {
                 _ => {}
             }
         }
-        if let Some((Certificate { root, not_after, .. }, _)) = world.node(AUTHORITY).disk().signing {
-            let has_expired = not_after <= world.local_clock(AUTHORITY);
+        if let Some((signing @ Certificate { root, .. }, _)) = world.node(AUTHORITY).disk().signing {
+            let has_expired = has_expired(&signing, AUTHORITY, world);
             step.trouble(AUTHORITY, has_expired.then_some("its root has expired"));
             if has_expired && std::mem::replace(&mut self.expired_root, root) != root {
                 step.key(format!("Root {root} has expired, and the authority signs with no newer one."));
@@ -92,16 +106,46 @@ impl Story {
             }
             _ => {}
         }
-        let has_expired = proxy.certificate.is_some_and(|it| it.not_after <= world.local_clock(node));
-        match (std::mem::replace(&mut seen.has_expired, has_expired), has_expired) {
-            (false, true) => step.key(format!("The certificate of {node} has expired.")),
-            (true, false) if proxy.certificate.is_some() => {
+        let expired = proxy.certificate.filter(|certificate| has_expired(certificate, node, world));
+        match (seen.expired, expired) {
+            (None, Some(_)) => step.key(format!("The certificate of {node} has expired.")),
+            (Some(old), None) if proxy.certificate.is_some_and(|new| new != old) => {
                 step.key(format!("{node} has a new certificate, which has not expired."))
             }
             _ => {}
         }
-        let is_denied = world.confirmed(CONTROL).withdrawn == Some(node);
-        step.trouble(node, is_denied.then_some("has no permission").or(has_expired.then_some("certificate expired")));
+        seen.expired = expired;
+        let trouble = is_denied(node, world).then_some("has no permission");
+        step.trouble(node, trouble.or(expired.map(|_| "certificate expired")));
+    }
+
+    /// Tells of the calls that fail without a refusal in a handshake.
+    fn follow_answers(&mut self, node: NodeId, proxy: &Proxy, world: &World<Msg>, step: &mut Step) {
+        for event in world.history() {
+            let HistoryEvent::Return { ret: Some(answer), .. } = *event else { continue };
+            match answer {
+                _ if self.proxies.entry(node).or_default().answer.replace(answer) == Some(answer) => {}
+                Answer::TimedOut => step.key(format!("A call of {node} gets no answer in time.")),
+                Answer::Refused(Refusal::NoCertificate) if proxy.certificate.is_none() => {
+                    step.key(format!("{node} cannot make a call, because it has no certificate yet."));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn follow_service(&mut self, node: NodeId, exchange: &Exchange<Msg>, world: &World<Msg>, step: &mut Step) {
+        let Some((caller, Msg::Response(_))) = exchange.sent().next() else { return };
+        let knows = world.node(node).disk().bundle.denied == Some(caller);
+        let seen = self.proxies.entry(node).or_default();
+        if !(knows || is_denied(caller, world)) || seen.serves_denied.replace(knows) == Some(knows) {
+            return;
+        }
+        if knows {
+            step.harm(format!("{node} knows that {caller} has lost its permission, but still serves it on a connection that was already open."));
+        } else {
+            step.key(format!("{node} does not know that {caller} has lost its permission, and still serves it."));
+        }
     }
 
     /// Tells what a proxy makes of the certificate that its peer shows in a handshake.
@@ -117,23 +161,38 @@ impl Story {
             // The call has timed out before.
             (None, _) => return,
         };
-        let now = world.local_clock(node);
         let root = shown.root;
-        let has_root_expired = world.node(node).disk().bundle.roots.get(root).is_some_and(|it| it.not_after <= now);
+        let has_root_expired =
+            world.node(node).disk().bundle.roots.get(root).is_some_and(|it| has_expired(it, node, world));
         let seen = self.proxies.entry(peer).or_default();
-        let is_wrong = refusal.is_none() && (has_root_expired || shown.not_after <= now);
+        let is_wrong = refusal.is_none() && (has_root_expired || has_expired(&shown, node, world));
         if !std::mem::replace(&mut seen.is_wrongly_accepted, is_wrong) && is_wrong {
             step.harm(format!("{node} accepts the certificate of {peer}, although it has expired."));
         }
-        let before = std::mem::replace(&mut seen.refusal, refusal);
-        match refusal.filter(|_| refusal != before) {
-            Some(Refusal::Expired) if has_root_expired => step.harm(format!("A call fails: {node} refuses the certificate of {peer}, because root {root}, which signed it, has expired.")),
-            Some(Refusal::Expired) => step.harm(format!("A call fails: {peer} shows {node} a certificate that has expired by the clock of {node}.")),
-            Some(Refusal::NotYetValid) => step.harm(format!("A call fails: {peer} shows {node} a certificate that is not valid yet by the clock of {node}.")),
-            Some(Refusal::UnknownRoot) => step.harm(format!("A call fails: {node} does not trust root {root}, which signed the certificate of {peer}.")),
-            Some(Refusal::NoCertificate) => step.key(format!("A call of {peer} fails, because {node} has no certificate yet.")),
-            Some(Refusal::Denied) => step.key(format!("{node} refuses a new connection of {peer}, which has lost its permission.")),
-            None => {}
+        let is_callee = matches!(exchange.input, Input::Message { message: Msg::Hello(..), .. });
+        let is_permitted = !is_denied(if is_callee { peer } else { node }, world);
+        let before = std::mem::replace(&mut seen.refusal, refusal.map(|refusal| (refusal, is_permitted)));
+        let Some(refusal) = refusal.filter(|_| seen.refusal != before) else { return };
+        let sentence = match refusal {
+            Refusal::Expired if has_root_expired => format!(
+                "A call fails: {node} refuses the certificate of {peer}, because root {root}, which signed it, has expired."
+            ),
+            Refusal::Expired => {
+                format!("A call fails: {peer} shows {node} a certificate that has expired by the clock of {node}.")
+            }
+            Refusal::NotYetValid => {
+                format!("A call fails: {peer} shows {node} a certificate that is not valid yet by the clock of {node}.")
+            }
+            Refusal::UnknownRoot => {
+                format!("A call fails: {node} does not trust root {root}, which signed the certificate of {peer}.")
+            }
+            Refusal::NoCertificate => format!("A call of {peer} fails, because {node} has no certificate yet."),
+            Refusal::Denied => format!("{node} refuses a new connection of {peer}, which has lost its permission."),
+        };
+        if is_permitted && !matches!(refusal, Refusal::NoCertificate | Refusal::Denied) {
+            step.harm(sentence);
+        } else {
+            step.key(sentence);
         }
     }
 }
@@ -145,11 +204,7 @@ impl Narrator<Msg> for Story {
         let Some(proxy) = world.actor::<Proxy>(node) else { return };
         self.follow_certificate(node, proxy, exchange, world, step);
         self.follow_handshake(node, exchange, world, step);
-        if let Some((caller, Msg::Response(_))) = exchange.sent().next()
-            && world.node(node).disk().bundle.denied == Some(caller)
-            && !std::mem::replace(&mut self.proxies.entry(node).or_default().serves_denied, true)
-        {
-            step.harm(format!("{node} knows that {caller} has lost its permission, but still serves it on a connection that was already open."));
-        }
+        self.follow_answers(node, proxy, world, step);
+        self.follow_service(node, exchange, world, step);
     }
 }

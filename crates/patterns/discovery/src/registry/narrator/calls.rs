@@ -3,6 +3,7 @@
 use super::{CALLS, Fate, fate};
 use crate::registry::client::Client;
 use crate::registry::counters::{EJECTIONS, FAILED_CALLS, RELISTS};
+use crate::registry::instance::Instance;
 use crate::registry::message::{Answer, Msg, Timer};
 use crate::registry::name::Occupant;
 use faultlab_core::actor::Exchange;
@@ -47,7 +48,12 @@ impl Calls {
         let before = std::mem::replace(&mut self.callers.entry(node).or_default().picked, picked);
         let Some(exchange) = exchange else { return };
         if let Some((called, _)) = before.filter(|_| exchange.has_counted(FAILED_CALLS)) {
-            self.tell_attempt(node, called, fate(called, world), step);
+            // A new instance at the address answers like the old one, so only a refusal is due to the replacement.
+            let callee = match world.actor::<Instance>(called.address) {
+                Some(instance) if exchange.fired(Timer::Call) => Occupant { boot: instance.boot(), ..called },
+                _ => called,
+            };
+            self.tell_attempt(node, callee, fate(callee, world), step);
             if exchange.has_counted(EJECTIONS) && self.callers.entry(node).or_default().avoided.insert(called) {
                 step.key(format!("{node} avoids {} for a while, because its calls there fail.", called.address));
             }

@@ -4,8 +4,9 @@ use crate::registry::checker::Checker;
 use crate::registry::counters::{HEALTH_CHANGES, RESTARTS};
 use crate::registry::instance::{Instance, Phase};
 use crate::registry::message::Msg;
+use crate::registry::name::Occupant;
 use faultlab_core::actor::Exchange;
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
@@ -18,6 +19,8 @@ pub(super) struct Instances {
     /// The start, the phase and whether it hangs, for each instance.
     states: OrderedMap<NodeId, (u32, Phase, bool)>,
     last_refusal: Option<Time>,
+    /// The instances that health checks count as not ready.
+    unready: OrderedSet<Occupant>,
 }
 
 impl Instances {
@@ -33,7 +36,7 @@ impl Instances {
         let new = (instance.boot(), instance.phase(), instance.hangs());
         let Some((_, phase, hung)) = self.states.insert(node, new).filter(|old| *old != new) else { return false };
         let hangs = instance.hangs() && instance.phase() != Phase::Away;
-        step.trouble(node, hangs.then_some("hangs"));
+        self.show_trouble(node, instance, step);
         let Some(exchange) = exchange else { return true };
         match (phase, instance.phase()) {
             _ if hangs && !hung => {
@@ -60,16 +63,38 @@ impl Instances {
         }
         true
     }
-}
 
-pub(super) fn tell_checks(node: NodeId, exchange: Option<&Exchange<Msg>>, world: &World<Msg>, step: &mut Step) {
-    if exchange.is_some_and(|exchange| exchange.has_counted(HEALTH_CHANGES))
-        && let Some(finding) = world.actor::<Checker>(node).and_then(Checker::finding)
-    {
-        let instance = finding.occupant.address;
-        step.key(match finding.healthy {
-            true => format!("{instance} passes its health checks again, and is reported as ready."),
-            false => format!("{instance} fails its health checks, and is reported as not ready."),
-        });
+    pub(super) fn follow_checks(
+        &mut self,
+        node: NodeId,
+        exchange: Option<&Exchange<Msg>>,
+        world: &World<Msg>,
+        step: &mut Step,
+    ) {
+        let Some(finding) = world.actor::<Checker>(node).and_then(Checker::finding) else { return };
+        let address = finding.occupant.address;
+        if finding.healthy {
+            self.unready.remove(&finding.occupant);
+        } else {
+            self.unready.insert(finding.occupant);
+        }
+        if let Some(instance) = world.actor::<Instance>(address).filter(|_| world.is_up(address)) {
+            self.show_trouble(address, instance, step);
+        }
+        if exchange.is_some_and(|exchange| exchange.has_counted(HEALTH_CHANGES)) {
+            step.key(match finding.healthy {
+                true => format!("{address} passes its health checks again, and is reported as ready."),
+                false => format!("{address} fails its health checks, and is reported as not ready."),
+            });
+        }
+    }
+
+    fn show_trouble(&self, address: NodeId, instance: &Instance, step: &mut Step) {
+        let trouble = match instance.phase() {
+            Phase::Away => None,
+            _ if instance.hangs() => Some("hangs"),
+            _ => self.unready.contains(&Occupant { address, boot: instance.boot() }).then_some("not ready"),
+        };
+        step.trouble(address, trouble);
     }
 }

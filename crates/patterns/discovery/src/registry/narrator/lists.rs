@@ -232,6 +232,7 @@ fn cells(list: &Listed, service: Option<Service>, world: &World<Msg>) -> Vec<Cel
     let listed: OrderedSet<Occupant> = list.iter().map(|(occupant, _)| *occupant).collect();
     let is_missing = |(address, instance): &(NodeId, &Instance)| {
         wants_calls(instance)
+            && !world.is_paused(*address)
             && service.is_none_or(|service| service == instance.service())
             && !listed.contains(&Occupant { address: *address, boot: instance.boot() })
     };

@@ -73,7 +73,7 @@ impl Narrator<Msg> for Listings {
             } else if world.actor::<ZoneServer>(node).is_some() {
                 self.lists.follow_zone(node, world, step);
             } else {
-                instances::tell_checks(node, exchange, world, step);
+                self.instances.follow_checks(node, exchange, world, step);
             }
         }
         self.lists.show(has_fate_changed, world, step);

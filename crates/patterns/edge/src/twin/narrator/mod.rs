@@ -3,13 +3,14 @@
 mod setpoints;
 
 use super::gateway::Gateway;
-use super::message::{BROKER, GATEWAY, Msg, SHADOW, node_of};
+use super::kalman::Estimate;
+use super::message::{BROKER, GATEWAY, Msg, ReadingId, SHADOW, node_of};
 use super::properties::{Accuracy, Readings};
 use super::shadow::Shadow;
-use super::{Config, DROPPED_AT_BROKER, DROPPED_AT_GATEWAY};
+use super::{Config, DELIVERED, DROPPED_AT_BROKER, DROPPED_AT_GATEWAY, READINGS};
 use faultlab_check::{Findings, Monitor};
 use faultlab_core::actor::{Actor, Input};
-use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
@@ -36,6 +37,9 @@ impl Story {
             drops: OrderedMap::new(),
             missing: 0,
             repeats: 0,
+            gateway_rollbacks: 0,
+            has_gateway_lost: false,
+            gaps: Gaps::default(),
         };
         let freshness =
             Freshness { accuracy: Accuracy::new(config), newest: Time::ZERO, is_late: false, is_wrong: false };
@@ -47,6 +51,7 @@ impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         if self.links.follow(world, step) {
             self.losses.drops.values_mut().for_each(|drops| drops.is_told = false);
+            self.losses.gaps.unexplained.is_told = false;
         }
         self.losses.follow(world, step);
         self.freshness.follow(world, step);
@@ -92,6 +97,10 @@ struct Losses {
     drops: OrderedMap<NodeId, Drops>,
     missing: u64,
     repeats: u64,
+    gateway_rollbacks: u32,
+    /// Whether the gateway has lost writes since missing readings were last told.
+    has_gateway_lost: bool,
+    gaps: Gaps,
 }
 
 #[derive(Default)]
@@ -106,11 +115,19 @@ impl Losses {
         let at_broker = world.stats().note(DROPPED_AT_BROKER.name);
         self.follow_drops(GATEWAY, world.stats().note(DROPPED_AT_GATEWAY.name), step);
         self.follow_drops(BROKER, at_broker, step);
+        if self.qos == 0 {
+            self.gaps.follow(world, self.drops.values().map(|drops| drops.count).sum(), step);
+        }
+        if std::mem::replace(&mut self.gateway_rollbacks, world.rollbacks(GATEWAY)) < self.gateway_rollbacks {
+            self.has_gateway_lost = true;
+            self.readings.schedule_audit(world);
+        }
         self.readings.step(world, &mut Findings::default());
         if std::mem::replace(&mut self.missing, self.readings.missing()) < self.missing && self.missing > at_broker {
-            step.harm(
-                "The broker has crashed, and readings that were already stored are gone. No node has a copy of them.",
-            );
+            step.harm(match std::mem::take(&mut self.has_gateway_lost) {
+                true => "The gateway has lost data in a crash, and readings that were already stored are gone. No node has a copy of them.",
+                false => "The broker has crashed, and readings that were already stored are gone. No node has a copy of them.",
+            });
             step.show(LOST, "after a crash", vec![Cell::new(format!("{} lost", self.missing - at_broker), Ink::Wrong)]);
         }
         if std::mem::replace(&mut self.repeats, self.readings.duplicates()) < self.repeats && self.qos == 2 {
@@ -133,6 +150,45 @@ impl Losses {
                 }
                 _ => "The queue of the broker is full. It acknowledges readings, and drops them.",
             });
+        }
+    }
+}
+
+/// Readings of QoS 0 arrive in order or never, so each one that arrives shows which earlier ones are lost.
+#[derive(Default)]
+struct Gaps {
+    expected: OrderedSet<ReadingId>,
+    /// How many readings of the gateway are no newer than those that the twin has.
+    due: u64,
+    /// Those of them that are neither delivered nor counted as dropped.
+    unexplained: Drops,
+}
+
+impl Gaps {
+    fn follow(&mut self, world: &World<Msg>, dropped: u64, step: &mut Step) {
+        if let Some((GATEWAY, exchange)) = world.last_exchange()
+            && let Input::Message { message: Msg::Reading(reading), .. } = &exchange.input
+            && exchange.has_counted(READINGS)
+        {
+            self.expected.insert(reading.id());
+        }
+        if !world.last_exchange().is_some_and(|(_, exchange)| exchange.has_counted(DELIVERED)) {
+            return;
+        }
+        let Some(shadow) = world.actor::<Shadow>(SHADOW) else { return };
+        let before = self.expected.len();
+        for Estimate { reading, .. } in shadow.estimates().iter().flatten() {
+            self.expected.retain(|(device, number)| *device != reading.device || *number > reading.step);
+        }
+        self.due += (before - self.expected.len()) as u64;
+        let lost = self.due.saturating_sub(world.stats().note(DELIVERED.name) + dropped);
+        if lost <= self.unexplained.count {
+            return;
+        }
+        self.unexplained.count = lost;
+        step.show(LOST, "on the way", vec![Cell::new(format!("{lost} lost"), Ink::Wrong)]);
+        if !std::mem::replace(&mut self.unexplained.is_told, true) {
+            step.harm("Earlier readings were lost on their way to the twin. With QoS 0, no node sends them again.");
         }
     }
 }
@@ -166,7 +222,7 @@ impl Freshness {
         let age = Span::from_secs(seconds);
         if !self.is_late && seconds >= LATE_SECONDS {
             self.is_late = true;
-            step.key(format!("The twin gets a reading of {device} that is already {age} old. It has no newer one, so it shows the past."));
+            step.key(format!("The twin gets a reading of {device} that is already {age} old."));
         } else if self.is_late && seconds == 0 {
             self.is_late = false;
             step.key(format!("The twin has a fresh reading of {device} again."));

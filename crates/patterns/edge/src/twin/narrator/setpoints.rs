@@ -1,9 +1,10 @@
 //! Setpoints that are asked for, cancelled, undone or stuck.
 
+use crate::twin::UNSAFE_COMMANDS;
 use crate::twin::gateway::Gateway;
-use crate::twin::message::{DeviceId, Document, GATEWAY, Msg, SHADOW, Timer, Write, node_of};
+use crate::twin::message::{DeviceId, Document, GATEWAY, Msg, Op, SHADOW, Timer, Write, node_of};
 use crate::twin::properties::is_quiescent;
-use faultlab_core::actor::{Actor, OpId};
+use faultlab_core::actor::{Actor, Input, OpId};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
@@ -50,8 +51,16 @@ impl Setpoints {
                 }
             }
         }
-        if world.last_exchange().is_some_and(|(_, exchange)| exchange.fired(Timer::Poll)) {
-            self.tell_stuck(world, step);
+        let Some((_, exchange)) = world.last_exchange() else { return };
+        match exchange.input {
+            Input::Timer(Timer::Poll) => self.tell_stuck(world, step),
+            Input::Message { message: Msg::Do(_, Op::Desire(device, degrees)), .. }
+                if exchange.has_counted(UNSAFE_COMMANDS) =>
+            {
+                let device = node_of(device);
+                step.key(format!("The cloud refuses {degrees} degrees at {device}, because the twin predicts that it could get too hot."));
+            }
+            _ => {}
         }
     }
 

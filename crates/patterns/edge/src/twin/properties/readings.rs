@@ -61,6 +61,11 @@ impl Readings {
         self.duplicates
     }
 
+    /// Counts the missing readings as soon as those that are on their way have been stored.
+    pub(in crate::twin) fn schedule_audit(&mut self, world: &World<Msg>) {
+        self.audit_at = world.now() + world.slowest_ever().times(STEPS);
+    }
+
     /// Returns how many readings are owed that no node has. The broker's counter must explain them.
     fn audit(&mut self, world: &World<Msg>, findings: &mut Findings) -> u64 {
         let running = world.actor::<Broker>(BROKER).filter(|_| world.is_up(BROKER)).map(Broker::store);
@@ -121,7 +126,7 @@ impl Monitor<Msg> for Readings {
         }
         if world.incarnation(BROKER) != self.broker_restarts {
             self.broker_restarts = world.incarnation(BROKER);
-            self.audit_at = world.now() + world.slowest_ever().times(STEPS);
+            self.schedule_audit(world);
         }
         if world.now() >= self.audit_at && !may_be_delayed(world) {
             self.audit_at = Time::MAX;

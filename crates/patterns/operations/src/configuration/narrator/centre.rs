@@ -95,9 +95,10 @@ impl Centre {
         let Some((old, _)) = self.mark else { return step.routine(format!("The centre starts with revision {new}.")) };
         let old = old.revision;
         let Some(request @ (operator, _)) = by else {
-            return step.key(format!(
+            step.key(format!(
                 "The centre withdraws revision {old}, and releases the settings before it as revision {new}."
             ));
+            return tell_relapse(release, step);
         };
         step.key(match (self.requests.get(&request), release.quality()) {
             (Some(Change::Rollback), _) => {
@@ -110,6 +111,9 @@ impl Centre {
             (_, Quality::Harmful) => format!("{operator} publishes revision {new}. It looks valid, but has a bad value."),
             (_, Quality::Malformed) => format!("{operator} publishes revision {new}, with a value that cannot be read."),
         });
+        if matches!(self.requests.get(&request), Some(Change::Rollback | Change::Restore)) {
+            tell_relapse(release, step);
+        }
     }
 
     /// Tells once for each revision if an instance is still without it when all should have it.
@@ -127,6 +131,16 @@ impl Centre {
                 "Revision {new} was released to all more than {wait} ago, but {node} still runs revision {old}."
             ));
         }
+    }
+}
+
+/// Tells if old settings that are released again are bad ones.
+fn tell_relapse(release: &Release, step: &mut Step) {
+    let revision = release.version.revision;
+    match release.quality() {
+        Quality::Good => {}
+        Quality::Harmful => step.key(format!("Revision {revision} brings a bad value back.")),
+        Quality::Malformed => step.key(format!("Revision {revision} brings back a value that cannot be read.")),
     }
 }
 

@@ -22,6 +22,8 @@ enum Health {
     KeepsOld,
     /// Its settings are those of no revision.
     Mixed,
+    /// It would work, but for a pause.
+    Paused,
     Stopped,
     /// It has tried to get settings, and has none.
     Blank,
@@ -42,14 +44,15 @@ pub(super) struct Instances {
     bad_file: Option<Version>,
 }
 
-fn state_of(instance: &Instance, is_up: bool, centre: &Centre) -> State {
+fn state_of(node: NodeId, instance: &Instance, world: &World<Msg>, centre: &Centre) -> State {
     let health = match instance.running() {
-        _ if !is_up => return (None, Health::Down),
+        _ if !world.is_up(node) => return (None, Health::Down),
         None if instance.is_blank() => Health::Blank,
         None => Health::Starting,
         Some(_) if !instance.serves() => Health::Stopped,
         Some(running) if !centre.has_released(running) => Health::Mixed,
         Some(_) if !instance.is_well() => Health::KeepsOld,
+        Some(_) if world.is_paused(node) => Health::Paused,
         Some(_) => Health::Works,
     };
     (instance.running().map(|running| running.version), health)
@@ -57,9 +60,21 @@ fn state_of(instance: &Instance, is_up: bool, centre: &Centre) -> State {
 
 impl Instances {
     pub(super) fn follow(&mut self, node: NodeId, world: &World<Msg>, centre: &Centre, step: &mut Step) {
+        if world.actor::<Instance>(node).is_some() {
+            self.tell_file(node, world, step);
+            self.follow_state(node, world, centre, step);
+        }
+    }
+
+    pub(super) fn follow_pauses(&mut self, world: &World<Msg>, centre: &Centre, step: &mut Step) {
+        for node in Vec::from_iter(self.states.keys().copied()) {
+            self.follow_state(node, world, centre, step);
+        }
+    }
+
+    fn follow_state(&mut self, node: NodeId, world: &World<Msg>, centre: &Centre, step: &mut Step) {
         let Some(instance) = world.actor::<Instance>(node) else { return };
-        self.tell_file(node, world, step);
-        let new = state_of(instance, world.is_up(node), centre);
+        let new = state_of(node, instance, world, centre);
         let old = self.states.insert(node, new).unwrap_or((None, Health::Down));
         self.groups.entry(old).or_default().remove(&node);
         self.groups.entry(new).or_default().insert(node);
@@ -122,7 +137,9 @@ impl Instances {
                     },
                 );
             }
-            Health::Works if size == all => step.routine(format!("All instances run revision {to}.")),
+            Health::Works if size == all && old != (new.0, Health::Paused) => {
+                step.routine(format!("All instances run revision {to}."))
+            }
             _ => {}
         }
     }
@@ -139,6 +156,7 @@ impl Instances {
                 Health::Works => Cell::new(format!("working: {who}"), Ink::Done),
                 Health::KeepsOld => Cell::new(format!("cannot read the next one: {who}"), Ink::Pending),
                 Health::Mixed => Cell::new(format!("mixed with old values: {who}"), Ink::Wrong),
+                Health::Paused => Cell::new(format!("paused: {who}"), Ink::Pending),
                 Health::Stopped => Cell::new(format!("stopped by a bad value: {who}"), Ink::Wrong),
                 Health::Blank => Cell::new(format!("out of service: {who}"), Ink::Wrong),
                 Health::Starting => Cell::new(format!("starting: {who}"), Ink::Quiet),

@@ -14,6 +14,8 @@ use faultlab_scenario::drawing::{Cell, Ink, Step};
 /// Clusters with a higher number are shown only while they are not as desired.
 const ALWAYS_SHOWN: u32 = 3;
 
+const FORGOTTEN: &str = "forgotten by the store";
+
 #[derive(Default)]
 struct Cluster {
     /// The host and the slot of each process.
@@ -54,6 +56,7 @@ impl Clusters {
         // A crash can take changes back, or keep some that were never confirmed.
         let confirmed = &world.confirmed(STORE).catalog;
         if confirmed.revision != self.catalog.revision {
+            self.tell_loss(confirmed, step);
             self.catalog.clone_from(confirmed);
             for number in self.clusters.keys().copied().collect::<Vec<_>>() {
                 self.show(number, world, step);
@@ -71,8 +74,27 @@ impl Clusters {
         });
     }
 
+    fn tell_loss(&mut self, kept: &Catalog, step: &mut Step) {
+        if kept.revision > self.catalog.revision {
+            return;
+        }
+        step.harm(match kept.revision == Catalog::default().revision {
+            true => "The store has lost everything in its crash. It knows of no cluster, member or volume.",
+            false => "In its crash, the store has lost changes that it had already confirmed.",
+        });
+        for number in Vec::from_iter(self.clusters.keys().copied()) {
+            if self.catalog.get(Key::Cluster(number)).is_some() && kept.get(Key::Cluster(number)).is_none() {
+                self.show_damage(number, FORGOTTEN, step);
+            }
+        }
+    }
+
     fn harm(&mut self, number: u32, damage: &'static str, sentence: String, step: &mut Step) {
         step.harm(sentence);
+        self.show_damage(number, damage, step);
+    }
+
+    fn show_damage(&mut self, number: u32, damage: &'static str, step: &mut Step) {
         let all = &mut self.clusters.entry(number).or_default().damage;
         all.insert(damage);
         step.show(DAMAGE, &format!("cluster {number}"), all.iter().map(|text| Cell::new(*text, Ink::Wrong)).collect());
@@ -229,9 +251,15 @@ impl Clusters {
             None => vec![Cell::new("no such cluster", Ink::Quiet)],
         };
         let size = spec.map_or(0, |spec| spec.members as usize);
-        let ink = |count| if count == size { Ink::Done } else { Ink::Pending };
-        let running = self.clusters.entry(number).or_default().processes.len();
+        let cluster = self.clusters.entry(number).or_default();
+        let running = cluster.processes.len();
         let volumes = self.catalog.volumes(number).count();
+        let has_orphans = running > volumes && cluster.damage.contains(FORGOTTEN);
+        let ink = |count| match count == size {
+            true => Ink::Done,
+            false if has_orphans => Ink::Wrong,
+            false => Ink::Pending,
+        };
         let mut actual = vec![
             Cell::new(format!("members running: {running}"), ink(running)),
             Cell::new(format!("volumes: {volumes}"), ink(volumes)),

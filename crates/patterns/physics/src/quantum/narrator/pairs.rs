@@ -9,7 +9,9 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
-use faultlab_scenario::drawing::Step;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
+
+const PAIR: &str = "The last pair that was delivered";
 
 pub(in crate::quantum) struct Pairs {
     config: Config,
@@ -34,7 +36,11 @@ impl Pairs {
         let fidelity = werner::fidelity(physics.werner(pair, now));
         let percent = (1_000.0 * fidelity).floor() / 10.0;
         let least = self.config.min_fidelity;
-        if fidelity + 1e-9 < probability(least) {
+        let is_too_noisy = fidelity + 1e-9 < probability(least);
+        let ink = if is_too_noisy { Ink::Wrong } else { Ink::Done };
+        let cells = vec![Cell::new(format!("{percent:.1}%"), ink), Cell::new(format!("needed: {least}"), Ink::Quiet)];
+        step.show(PAIR, "fidelity", cells);
+        if is_too_noisy {
             step.harm(format!("{node} delivers a pair that is too noisy to use. It is {age} old, and its fidelity is {percent:.1}% where {least} is needed."));
         } else if exact_age > self.config.cutoff {
             step.harm(format!(
