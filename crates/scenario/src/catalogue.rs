@@ -242,9 +242,9 @@ pub trait AnyScenario: Send + Sync {
     fn settings_document(&self) -> Document {
         self.document()
     }
-    /// The captions of its `[story]`, as the run explorer reads them.
+    /// Its `[story]` in a run with a trace. The captions are about the scenario's own seed, so other runs have none.
     #[doc(hidden)]
-    fn story(&self) -> Option<serde_json::Value> {
+    fn story_in(&self, _report: &RunReport) -> Option<crate::Story> {
         None
     }
     /// The names of the variants in its file, in their order.

@@ -98,6 +98,8 @@ pub use running::cutoff::{Awaited, Cutoff};
 pub use running::effects::EVERY_FAULT;
 pub use running::effects::{DrawnFault, FaultReport};
 pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
+#[doc(hidden)]
+pub use running::story::{Misfit, Story};
 pub use running::summary::{MachineSummary, Summary};
 pub use running::troubles;
 pub use running::weak::WeakSetting;

@@ -47,12 +47,12 @@ impl<'r> Data<'r> {
 
 /// Adds to the summary [for the explorer](Data::for_explorer) the story of a scenario, and the settings that are to blame.
 pub fn explain(summary: &mut Value, scenario: &dyn AnyScenario, report: &RunReport) {
-    // Both are about the scenario's own seed.
+    if let Some(story) = scenario.story_in(report) {
+        summary["story"] = serde_json::to_value(story).expect("a story is plain data");
+    }
+    // The blame is about the scenario's own seed.
     if report.seed != scenario.seed() {
         return;
-    }
-    if let Some(story) = scenario.story() {
-        summary["story"] = story;
     }
     for property in summary["properties"].as_array_mut().into_iter().flatten() {
         let is_violated = |name: &&str| report.violations().any(|(violated, _)| violated == *name);

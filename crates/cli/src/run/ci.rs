@@ -67,7 +67,7 @@ impl Outcome {
 }
 
 /// The line, from 1 on, of the last of these keys that the text has. A number is a place in a list.
-fn line_of(text: &str, keys: &[String]) -> Option<usize> {
+pub(super) fn line_of(text: &str, keys: &[String]) -> Option<usize> {
     let mut table = DeTable::parse(text).ok()?;
     faultlab_scenario::apply_changes(table.get_mut()).ok()?;
     let mut value = &DeValue::Table(table.get_ref().clone());

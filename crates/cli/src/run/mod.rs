@@ -17,7 +17,7 @@ use faultlab_ops::{self as ops, Control};
 use faultlab_render::text::Locale;
 use faultlab_report::timeline::{self, Interval};
 use faultlab_report::words;
-use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
+use faultlab_scenario::{AnyScenario, Class, Misfit, Orders, RunOptions, RunReport};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -271,6 +271,9 @@ fn simulate(
         if let Some(place) = &arguments.write_explicit {
             write_explicit(place, path, arguments, &*scenario, &report)?;
         }
+        if let Some(misfit) = scenario.story_in(&report).and_then(|story| story.misfit) {
+            warn_of_story(path, &misfit);
+        }
         let broken = first_violation(&report).filter(|_| shown);
         let cut = cut(&report);
         let folder = match arguments.no_files {
@@ -304,6 +307,16 @@ fn simulate(
     })?;
     let replayed = programs::explain_stop(&*scenario);
     Ok(Done { scenario, report, took, folder, broken, cut, replayed })
+}
+
+/// A story that no longer fits says nothing about the system, so it does not change the verdict.
+fn warn_of_story(path: &Path, Misfit { list, index, message, help, .. }: &Misfit) {
+    let keys = ["story".to_owned(), (*list).to_owned(), index.to_string()];
+    let line = files::text_of(path).and_then(|text| ci::line_of(&text, &keys)).unwrap_or(1);
+    let file = files::file_of(path);
+    let step = index + 1;
+    output::note(&format!("warning: {}:{line}: the story is not told, because of its step {step}", file.display()));
+    output::note(&format!("  cause: {message}\n  help: {help}"));
 }
 
 /// Runs the scenario at `path` for another command, and writes all that a run leaves. Returns the address of its page.

@@ -20,9 +20,9 @@ use crate::running::checking::{self, CheckError, CheckReport};
 use crate::running::configured::{self, AnyConfigured};
 use crate::running::cutoff::Cutoff;
 use crate::running::run::{self, RunOptions, RunReport};
+use crate::running::story::{self, Story};
 use crate::running::weak::{self, WeakSetting};
 use crate::schema;
-use crate::tables::story::StoryTable;
 use crate::validate;
 use faultlab_check::exhaustive::{Options, Progress};
 use faultlab_check::{Kind, Property, Remark, Verdict, properties_of};
@@ -115,8 +115,8 @@ impl AnyScenario for Loaded {
         &self.file.about
     }
 
-    fn story(&self) -> Option<serde_json::Value> {
-        self.file.story.as_ref().map(StoryTable::for_explorer)
+    fn story_in(&self, report: &RunReport) -> Option<Story> {
+        story::of(self.file.story.as_ref().filter(|_| report.seed == self.file.seed)?, report)
     }
 
     fn pattern(&self) -> &'static str {

@@ -89,7 +89,7 @@ impl Bound {
     }
 
     /// The least and the most that it allows, unless that is nothing.
-    pub(crate) fn range(&self) -> Option<[u64; 2]> {
+    fn range(&self) -> Option<[u64; 2]> {
         let limit = match self.limit {
             Limit::Count(count) => count,
             Limit::Time(span) => span.as_nanos(),

@@ -1,10 +1,9 @@
-//! `[story]`: captions that lead a reader through one run. The run explorer finds their moments.
+//! `[story]`: captions that lead a reader through one run. `running/story.rs` finds their moments.
 
 use super::expect::Bound;
 use faultlab_core::engine::Span;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// Captions that lead a reader through the run, in `report.html` and on the site.
@@ -18,6 +17,8 @@ pub(crate) struct StoryTable {
     /// The captions for the run of that variant.
     #[serde(default)]
     pub(crate) cured: Vec<CaptionTable>,
+    #[serde(skip)]
+    pub(crate) is_of_cure: bool,
 }
 
 /// A caption. Its moment is the first that fits after that of the caption before.
@@ -27,7 +28,7 @@ pub(crate) struct CaptionTable {
     /// What the reader is told.
     pub(crate) say: String,
     /// The earliest time.
-    at: Option<Span>,
+    pub(crate) at: Option<Span>,
     /// Words of a sentence that the pattern tells: "gets the lock".
     pub(crate) event: Option<String>,
     /// Words that appear in a cell of the pattern's tables: "overdrawn".
@@ -43,11 +44,11 @@ pub(crate) struct CaptionTable {
     #[schemars(with = "BTreeMap<Number, String>")]
     pub(crate) when: BTreeMap<Number, Bound>,
     /// The node, service or table to which the caption points.
-    look: Option<String>,
+    pub(crate) look: Option<String>,
 }
 
 /// One end of a fault.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Edge {
     /// A fault begins.
@@ -78,26 +79,6 @@ impl StoryTable {
     /// The story of a variant. Only the cure has one: the captions are false for other runs.
     pub(crate) fn of_variant(self, name: &str) -> Option<Self> {
         let is_told = self.cure.as_deref() == Some(name) && !self.cured.is_empty();
-        is_told.then(|| Self { step: self.cured, cure: None, cured: Vec::new() })
-    }
-
-    /// As the run explorer reads it. Times are nanoseconds, and a bound is the least and the most that it allows.
-    pub(crate) fn for_explorer(&self) -> Value {
-        let step = |caption: &CaptionTable| {
-            let CaptionTable { say, at, event, cell, fault, violation, service, when, look } = caption;
-            let when: BTreeMap<_, _> = when.iter().map(|(number, bound)| (number, bound.range())).collect();
-            json!({
-                "say": say,
-                "at": at.map(Span::as_nanos),
-                "event": event,
-                "cell": cell,
-                "fault": fault,
-                "violation": violation,
-                "service": service,
-                "when": when,
-                "look": look,
-            })
-        };
-        json!({ "steps": Vec::from_iter(self.step.iter().map(step)), "cure": self.cure })
+        is_told.then(|| Self { step: self.cured, cure: None, cured: Vec::new(), is_of_cure: true })
     }
 }

@@ -295,8 +295,12 @@ impl AnyScenario for Scenario {
         Some(self)
     }
 
+    fn story_in(&self, report: &RunReport) -> Option<faultlab_scenario::Story> {
+        self.inner.story_in(report)
+    }
+
     faultlab_scenario::forward! { |this| this.inner;
-        title: &str, about: &str, story: Option<serde_json::Value>,
+        title: &str, about: &str,
         pattern: &'static str, duration: Span, violates: &[String],
         nodes: Vec<(String, bool)>, faults: Vec<&'static str>
     }

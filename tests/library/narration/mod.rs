@@ -1,5 +1,9 @@
 //! What patterns say about their own runs: it shows the failure, in plain words, and tells of no harm where there is none.
 
+mod fleets;
+mod stores;
+mod stories;
+
 use crate::{beginnings, common, drawn_files};
 use faultlab::patterns;
 use faultlab::scenario::drawing::{Cell, Ink, Narration, Weight};
@@ -48,6 +52,21 @@ fn traced(name: &str, text: &str) -> RunReport {
 fn cells(narration: &Narration) -> impl Iterator<Item = &Cell> {
     let rows = narration.tables.iter().flat_map(|table| &table.rows);
     rows.flat_map(|row| &row.states).flat_map(|(_, cells)| cells)
+}
+
+/// Asserts that the sentences and cells of a run contain each of `told`, and none of `untold`.
+#[track_caller]
+fn assert_told(scenario: &str, told: &[&str], untold: &[&str]) {
+    let report = traced("case", scenario);
+    let narration = &report.drawing().unwrap().narration;
+    let sentences = narration.events.iter().map(|event| event.text.as_str());
+    let all = Vec::from_iter(sentences.chain(cells(narration).map(|cell| cell.text.as_str()))).join("\n");
+    for words in told {
+        assert!(all.contains(words), "`{words}` is missing:\n{scenario}\n{all}");
+    }
+    for words in untold {
+        assert!(!all.contains(words), "`{words}` is false:\n{scenario}\n{all}");
+    }
 }
 
 /// Whether a text has Rust's syntax, or a node by its number.
