@@ -63,7 +63,7 @@ fn a_story_that_does_not_fit_names_its_step_and_what_the_run_has() {
             "c1 gets the lock, with token 1",
         ),
         ("fault = \"begins\"", "at = \"1h\"", 2, "the trace ends at", "an earlier `at`"),
-        ("fault = \"begins\"", "when = { queue = 1 }", 2, "no call graph", "its page"),
+        ("fault = \"begins\"", "when = { queue = 1 }", 2, "keeps `when`", "needs a call graph"),
     ] {
         assert!(LOCK.contains(old), "{old}");
         let misfit = run(&*load(&LOCK.replacen(old, new, 1))).1.unwrap().misfit.unwrap();
@@ -98,4 +98,13 @@ fn a_condition_is_met_at_the_first_slice_that_keeps_all_its_bounds_and_asking_tw
     let seconds =
         story["steps"].as_array().unwrap().iter().map(|step| step["time_ns"].as_u64().unwrap() / 1_000_000_000);
     assert_eq!(Vec::from_iter(seconds), [2, 2, 4, 7]);
+    let misfit = run(&*load(&text.replace("instances = 1, failed = 0", "instances = 2"))).1.unwrap().misfit.unwrap();
+    assert!(misfit.help.starts_with("for api, `instances` is from ") && misfit.help.ends_with(" to 1"), "{misfit:?}");
+}
+
+#[test]
+fn a_number_in_a_caption_is_no_part_of_a_longer_one() {
+    let head = "title = 'Bill'\npattern = 'echo'\nduration = '1s'\n[[story.step]]\nsay = 'a'\n";
+    let fits = |cell| run(&*load(&format!("{head}cell = '{cell}'"))).1.unwrap().misfit.is_none();
+    assert!(fits("ordered for $10") && !fits("ordered for $1"));
 }

@@ -57,6 +57,7 @@ function ofPatterns(patterns) {
       { texts: roles(name), file: 'simulator/roles', context: 'script' },
       { texts: pictureLabels({ name, group }), file: `simulator/${name}` },
       { texts: longestFirst(narrations(`crates/patterns/${group}/src`)), file: `simulator/narration/${group}`, context: 'narration', topic: `narration of ${name}` },
+      { texts: narrations('crates/scenario/src/pattern').filter(({ text }) => text.endsWith('.')), file: 'simulator/narration/common', context: 'narration', topic: `narration of ${name}` },
       ...groups.get(group) ?? [], ...common, forms('violations'), forms('cures'),
     ]],
   ]);

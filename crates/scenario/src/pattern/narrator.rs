@@ -3,6 +3,7 @@
 use super::observer::Observer;
 use faultlab_core::actor::{Exchange, Protocol};
 use faultlab_core::engine::NodeId;
+use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::{Action, Fault};
 use faultlab_core::sim::node_fault::NodeFault;
@@ -41,11 +42,12 @@ struct Narrated<P: Protocol, N> {
     narration: Narration,
     painter: Option<Box<dyn Observer<P, Drawing>>>,
     stalls: Stalls,
+    last_record: Option<RecordId>,
 }
 
 impl<P: Protocol, N: Narrator<P>> Narrated<P, N> {
     fn new(narrator: N, painter: Option<Box<dyn Observer<P, Drawing>>>) -> Self {
-        Self { narrator, narration: Narration::new(N::TABLES), painter, stalls: Stalls::default() }
+        Self { narrator, narration: Narration::new(N::TABLES), painter, stalls: Stalls::default(), last_record: None }
     }
 }
 
@@ -94,6 +96,10 @@ impl<P: Protocol, N: Narrator<P>> Observer<P, Drawing> for Narrated<P, N> {
     fn step(&mut self, world: &World<P>) {
         if let Some(painter) = &mut self.painter {
             painter.step(world);
+        }
+        // A timer of a paused node leaves no record and changes nothing. A sentence would be shown at the time of an earlier step.
+        if self.last_record.replace(world.last_record()) == Some(world.last_record()) {
+            return;
         }
         let sentences = self.narration.events.len();
         let Some(mut step) = self.narration.at(world.now(), world.last_record()) else { return };

@@ -7,7 +7,8 @@ use super::diagnostic::{help_for, nearest};
 use serde_json::Value;
 
 /// In a table, words that people write, and the setting that they mean with an example.
-const MEANT: [(&str, &[&str], &str); 19] = [
+const MEANT: [(&str, &[&str], &str); 20] = [
+    ("story", &["steps", "captions"], "[[story.step]] above each caption"),
     ("fault", &["time", "when", "start", "starts", "begin", "begins", "from", "after"], "`at`, as in at = \"2s\""),
     (
         "fault",

@@ -4,7 +4,7 @@ use super::run::RunReport;
 use crate::reading::diagnostic::help_for;
 use crate::tables::story::{CaptionTable, Edge, Number, StoryTable};
 use faultlab_core::engine::trace::{RecordKind, Trace};
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Share, Span, Time};
 use faultlab_report::drawing::{Ink, Narration, Weight};
 use faultlab_report::graph::{CallGraph, Numbers};
 use faultlab_report::timeline;
@@ -165,12 +165,12 @@ impl Search<'_> {
             return Err(lack(format!("there is nothing to show: the trace ends at {}", self.end), help));
         }
         if let Some(words) = &caption.event {
-            let found = self.sentences().find(|(_, text)| text.contains(words)).map(|(moment, _)| moment);
+            let found = self.sentences().find(|(_, text)| has_words(text, words)).map(|(moment, _)| moment);
             let help = || examples("sentences", self.sentences().map(|(_, text)| text));
             return found.ok_or_else(|| lack(format!("no sentence has the words \"{words}\""), help()));
         }
         if let Some(words) = &caption.cell {
-            let cells = || self.cells().filter(|(_, text)| text.contains(words));
+            let cells = || self.cells().filter(|(_, text)| has_words(text, words));
             let found = cells().map(|(moment, _)| moment).min_by_key(|moment| moment.time);
             let help = || examples("cells", self.cells().map(|(_, text)| text));
             return found.ok_or_else(|| lack(format!("no cell has the words \"{words}\""), help()));
@@ -185,10 +185,9 @@ impl Search<'_> {
             Some(Edge::Begins) => (self.record(|it| matches!(it, RecordKind::FaultBegin { .. })), "no fault begins"),
             Some(Edge::Ends) => (self.record(|it| matches!(it, RecordKind::FaultEnd { .. })), "no fault ends"),
             None if caption.when.is_empty() => return Ok(Moment { time: from, ..Moment::default() }),
-            None if self.report.graph().is_none() => (None, "`when` has no call graph to look at"),
-            None => (self.slice(caption), "the numbers never keep all bounds of `when` together"),
+            None => return self.slice(caption).map_err(|help| lack("no slice of the run keeps `when`".into(), help)),
         };
-        found.ok_or_else(|| lack(what.to_owned(), "compare the step with the run: its page plays it".to_owned()))
+        found.ok_or_else(|| lack(what.to_owned(), "compare the order of the steps with the times of the faults".into()))
     }
 
     /// Whether a record comes after those of the earlier captions.
@@ -232,18 +231,37 @@ impl Search<'_> {
         })
     }
 
-    /// The middle of the first slice of the call graph that keeps the bounds.
-    fn slice(&self, caption: &CaptionTable) -> Option<Moment> {
-        let graph = self.report.graph()?;
+    /// The middle of the first slice of the call graph that keeps the bounds. The error says which values there are.
+    fn slice(&self, caption: &CaptionTable) -> Result<Moment, String> {
+        let graph = self.report.graph().ok_or("`when` needs a call graph, which the pattern `services` has")?;
         let service = caption.service.as_deref().and_then(|name| graph.service(name)).unwrap_or(graph.users());
+        let middle = |slice| (graph.start_of(slice) + length_of(graph, slice) / 2).max(self.time);
+        let is_ahead = |slice: &usize| graph.start_of(slice + 1) > self.time && middle(*slice) <= self.end;
+        let slices = || (0..graph.slices()).filter(is_ahead);
+        let value = |number, slice: usize| value_of(number, &service.slices[slice], length_of(graph, slice));
         let fits = |slice: &usize| {
-            let value = |number| value_of(number, &service.slices[*slice], length_of(graph, *slice));
-            caption.when.iter().all(|(number, bound)| value(*number).is_some_and(|value| bound.allows(value)))
+            caption.when.iter().all(|(number, bound)| value(*number, *slice).is_some_and(|value| bound.allows(value)))
         };
-        let slice = (0..graph.slices()).filter(|slice| graph.start_of(slice + 1) > self.time).find(fits)?;
-        let time = (graph.start_of(slice) + length_of(graph, slice) / 2).max(self.time);
-        (time <= self.end).then_some(Moment { time, ..Moment::default() })
+        if let Some(slice) = slices().find(fits) {
+            return Ok(Moment { time: middle(slice), ..Moment::default() });
+        }
+        let range = |number: &Number| {
+            let values = || slices().filter_map(|slice| value(*number, slice));
+            let [least, most] = [values().min(), values().max()].map(|value| shown(*number, value));
+            format!("`{}` is from {least} to {most}", format!("{number:?}").to_lowercase())
+        };
+        Err(format!("for {}, {}", service.name, Vec::from_iter(caption.when.keys().map(range)).join(", and ")))
     }
+}
+
+/// Whether a text contains these letters, but not as part of a longer number: "$2" is not in "$20".
+fn has_words(text: &str, words: &str) -> bool {
+    let is_digit = |letter: char| letter.is_ascii_digit();
+    text.match_indices(words).any(|(start, _)| {
+        let is_cut_before = words.starts_with(is_digit) && text[..start].ends_with(is_digit);
+        let is_cut_after = words.ends_with(is_digit) && text[start + words.len()..].starts_with(is_digit);
+        !is_cut_before && !is_cut_after
+    })
 }
 
 fn is_violation(record: &RecordKind) -> bool {
@@ -264,6 +282,15 @@ fn value_of(number: Number, numbers: &Numbers, length: Span) -> Option<u64> {
         Number::Busy => Some(rounded(numbers.busy.as_ppm().into(), 10_000)? * 10_000),
         Number::Queue => Some(numbers.queue),
         Number::Instances => Some(numbers.instances.into()),
+    }
+}
+
+fn shown(number: Number, value: Option<u64>) -> String {
+    match (number, value) {
+        (_, None) => "none".to_owned(),
+        (Number::Failed | Number::Busy, Some(ppm)) => Share::from_ppm(ppm as u32).to_string(),
+        (Number::P99, Some(nanos)) => Span::from_nanos(nanos).to_string(),
+        (_, Some(count)) => count.to_string(),
     }
 }
 

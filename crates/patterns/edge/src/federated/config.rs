@@ -1,7 +1,7 @@
 //! The settings, what sweeps draw of them, and which do not go together.
 
 use super::Bug;
-use faultlab_core::engine::{ByteRate, Bytes, Share, Span, SpanRange};
+use faultlab_core::engine::{ByteRate, Bytes, NodeId, Share, Span, SpanRange};
 use faultlab_kit::Real;
 use faultlab_scenario::{Latency, MAX_CLIENTS, SettingProblem};
 use schemars::JsonSchema;
@@ -167,6 +167,11 @@ pub enum Split {
 }
 
 impl Config {
+    /// A client that multiplies its update by 1 tells the truth.
+    pub(super) fn is_liar(&self, client: NodeId) -> bool {
+        client.0 <= self.liars && self.lie != Real::ONE
+    }
+
     pub(super) fn has(&self, bug: Bug) -> bool {
         self.bug == Some(bug)
     }

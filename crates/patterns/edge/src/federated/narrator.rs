@@ -9,9 +9,9 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::{Fixed, Real};
-use faultlab_scenario::Narrator;
+use faultlab_kit::Fixed;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const MODEL: &str = "The model of the server";
 
@@ -81,12 +81,8 @@ impl Story {
         }
     }
 
-    fn is_liar(&self, client: NodeId) -> bool {
-        client.0 <= self.federation.config.liars && self.federation.config.lie != Real::ONE
-    }
-
     fn follow_client(&mut self, node: NodeId, client: &Client, exchange: &Exchange<Msg>, step: &mut Step) {
-        let is_liar = self.is_liar(node);
+        let is_liar = self.federation.config.is_liar(node);
         step.trouble(node, is_liar.then_some("lies"));
         if client.is_training() {
             if self.training.insert(node) {
@@ -175,7 +171,7 @@ impl Story {
         step.routine(format!(
             "The server combines the updates into model {version}, which gets {percent}% of the test right."
         ));
-        let has_lies = after.used.iter().any(|(client, _)| self.is_liar(*client));
+        let has_lies = after.used.iter().any(|(client, _)| self.federation.config.is_liar(*client));
         if !after.model.is_finite() || !score.loss.is_finite() || score.loss > 20.0 * self.untrained_loss {
             if std::mem::replace(&mut self.damage, Damage::Diverged) < Damage::Diverged {
                 step.harm(format!("Model {version} has diverged: its error is out of all bounds. It gets {percent}% of the test right."));
@@ -219,7 +215,7 @@ impl Story {
 
 impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         if let Some(client) = world.actor::<Client>(node) {
             return self.follow_client(node, client, exchange, step);
         }

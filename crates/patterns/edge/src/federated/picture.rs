@@ -87,7 +87,7 @@ impl Painter {
         let Some((_, checkpoint)) = self.checkpoints.new_model(world) else { return };
         for (client, job) in &checkpoint.used {
             if let Some(work) = self.works.get_mut(&(*client, *job)) {
-                work.fate = if client.0 <= self.federation.config.liars { LIE } else { USED };
+                work.fate = if self.federation.config.is_liar(*client) { LIE } else { USED };
             }
         }
         let now = seconds(world.now());

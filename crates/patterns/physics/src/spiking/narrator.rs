@@ -8,8 +8,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 
 /// What happens to a node again and again once it has begun, and so is told only the first time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -100,7 +100,7 @@ impl Narrator<Msg> for Story {
                 pace.waiting = None;
             }
         }
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         self.tell_drops(node, exchange, step);
         let Some(core) = world.actor::<Core>(node) else { return };
         match exchange.input {

@@ -10,8 +10,8 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_kit::identity::Identity;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 
 /// What makes a block take long.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -193,7 +193,7 @@ impl Story {
 
 impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             if exchange.input == Input::Start && !self.nodes.contains_key(&node) {
                 self.introduce(node, step);
             }

@@ -10,8 +10,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const SALES: &str = "The sales of the merchant";
 
@@ -170,7 +170,7 @@ fn tell_shipment(merchant: &Merchant, payment: &Transaction, step: &mut Step) {
 
 impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        if let Some((id, exchange)) = world.last_exchange() {
+        if let Some((id, exchange)) = finished_exchange(world) {
             if let Some(node) = honest_node(world, id) {
                 self.follow_honest(id, node, exchange, step);
             }

@@ -7,8 +7,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 
 #[derive(Default)]
 pub(super) struct Story {
@@ -200,7 +200,7 @@ impl Story {
 impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         self.follow_servers(world, step);
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         let Some(proxy) = world.actor::<Proxy>(node) else { return };
         self.follow_certificate(node, proxy, exchange, world, step);
         self.follow_handshake(node, exchange, world, step);

@@ -162,7 +162,7 @@ fn answer_cell(answer: Option<Answer>, outcome: Outcome) -> Cell {
         (Some(Answer::Done { output: Output::Value(None), .. }), _) => Cell::new("no value", Ink::Plain),
         (Some(Answer::Done { output: Output::Swapped(false), .. }), _) => Cell::new("not swapped", Ink::Plain),
         (_, Outcome::Ok) => Cell::new("acknowledged", Ink::Done),
-        (_, Outcome::Failed) => Cell::new("refused", Ink::Pending),
+        (_, Outcome::Failed) => Cell::new("failed", Ink::Pending),
         _ => Cell::new("no answer", Ink::Pending),
     }
 }

@@ -9,8 +9,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 use roles::Roles;
 
 const MEMBERS: &str = "Each member, and what the others believe";
@@ -116,7 +116,7 @@ impl Rumours {
             }
             _ if is_relapse => step.harm(format!("{node} believes an old rumour, and takes {about} for alive again.")),
             Status::Dead => self.tell_death(node, about, world, step),
-            _ => step.key(match world.last_exchange().map(|(_, exchange)| &exchange.input) {
+            _ => step.key(match finished_exchange(world).map(|(_, exchange)| &exchange.input) {
                 Some(Input::Timer(Timer::Period)) => {
                     format!("{node} gets no answer to its probe of {about}, and suspects it.")
                 }
@@ -259,7 +259,7 @@ impl Narrator<Msg> for Rumours {
             self.follow_view(node, world, step);
             self.roles.follow(node, world, step);
         }
-        if let Some((node, exchange)) = world.last_exchange() {
+        if let Some((node, exchange)) = finished_exchange(world) {
             self.tell_refutation(node, exchange, step);
         }
         // A pause changes no node.

@@ -8,6 +8,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 pub(super) struct Roles {
     has_elections: bool,
@@ -26,7 +27,7 @@ impl Roles {
         if old == new {
             return;
         }
-        if let Some((_, exchange)) = world.last_exchange().filter(|(actor, _)| *actor == node && world.is_up(node)) {
+        if let Some((_, exchange)) = finished_exchange(world).filter(|(actor, _)| *actor == node) {
             tell(node, old, new, &exchange.input, step);
         }
         if self.has_elections {

@@ -13,8 +13,8 @@ use super::name::Occupant;
 use super::server::Server;
 use calls::Calls;
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 use instances::Instances;
 use lists::Lists;
 
@@ -62,7 +62,7 @@ impl Narrator<Msg> for Listings {
         // A pause changes no node.
         let mut has_fate_changed = world.has_fault_changed();
         for node in world.changed().iter().copied() {
-            let exchange = world.last_exchange().filter(|(actor, _)| *actor == node && world.is_up(node));
+            let exchange = finished_exchange(world).filter(|(actor, _)| *actor == node);
             let exchange = exchange.map(|(_, exchange)| exchange);
             if let Some(server) = world.actor::<Server>(node) {
                 self.lists.follow_registry(node, server, exchange, world, step);

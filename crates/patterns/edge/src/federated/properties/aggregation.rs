@@ -75,7 +75,7 @@ impl Aggregation {
         Ok(Vote {
             change: change.iter().map(|change| change.clamp(-clip, clip) / discount).collect(),
             rows: self.federation.task.rows(client.index() - 1).into(),
-            is_honest: client.0 > config.liars,
+            is_honest: !config.is_liar(client),
         })
     }
 

@@ -13,8 +13,8 @@ use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 use setpoints::Setpoints;
 
 /// The chart shows only the newest reading, and so no gap in the history.
@@ -66,7 +66,7 @@ struct Links(OrderedMap<NodeId, bool>);
 impl Links {
     /// Returns whether a connection has begun or ended.
     fn follow(&mut self, world: &World<Msg>, step: &mut Step) -> bool {
-        let Some((node, exchange)) = world.last_exchange() else { return false };
+        let Some((node, exchange)) = finished_exchange(world) else { return false };
         let role = world.actor::<Gateway>(node).map(Actor::role).or(world.actor::<Shadow>(node).map(Actor::role));
         let Some(is_connected) = role.map(|role| role != "offline") else { return false };
         if is_connected == self.0.get(&node).is_some_and(|was_connected| *was_connected) {
@@ -166,13 +166,13 @@ struct Gaps {
 
 impl Gaps {
     fn follow(&mut self, world: &World<Msg>, dropped: u64, step: &mut Step) {
-        if let Some((GATEWAY, exchange)) = world.last_exchange()
+        if let Some((GATEWAY, exchange)) = finished_exchange(world)
             && let Input::Message { message: Msg::Reading(reading), .. } = &exchange.input
             && exchange.has_counted(READINGS)
         {
             self.expected.insert(reading.id());
         }
-        if !world.last_exchange().is_some_and(|(_, exchange)| exchange.has_counted(DELIVERED)) {
+        if !finished_exchange(world).is_some_and(|(_, exchange)| exchange.has_counted(DELIVERED)) {
             return;
         }
         let Some(shadow) = world.actor::<Shadow>(SHADOW) else { return };

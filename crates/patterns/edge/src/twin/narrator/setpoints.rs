@@ -9,6 +9,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::finished_exchange;
 
 #[derive(Default)]
 pub(super) struct Setpoints {
@@ -51,7 +52,7 @@ impl Setpoints {
                 }
             }
         }
-        let Some((_, exchange)) = world.last_exchange() else { return };
+        let Some((_, exchange)) = finished_exchange(world) else { return };
         match exchange.input {
             Input::Timer(Timer::Poll) => self.tell_stuck(world, step),
             Input::Message { message: Msg::Do(_, Op::Desire(device, degrees)), .. }

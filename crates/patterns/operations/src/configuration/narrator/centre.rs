@@ -11,6 +11,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 #[derive(Default)]
 pub(super) struct Centre {
@@ -29,7 +30,7 @@ impl Centre {
     }
 
     pub(super) fn follow(&mut self, world: &World<Msg>, config: &Config, step: &mut Step) {
-        if let Some((FIRST, exchange)) = world.last_exchange() {
+        if let Some((FIRST, exchange)) = finished_exchange(world) {
             self.listen(exchange, step);
         }
         // A write can outlast a crash without ever being confirmed, so this looks at all that was written.

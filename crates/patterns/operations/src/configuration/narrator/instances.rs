@@ -11,6 +11,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 /// Of a larger group, the table shows only the size.
 const MOST_NAMES: usize = 2;
@@ -88,7 +89,7 @@ impl Instances {
     }
 
     fn tell_file(&mut self, node: NodeId, world: &World<Msg>, step: &mut Step) {
-        if world.last_exchange().is_some_and(|(actor, exchange)| actor == node && exchange.has_counted(FROM_FILE)) {
+        if finished_exchange(world).is_some_and(|(actor, exchange)| actor == node && exchange.has_counted(FROM_FILE)) {
             step.key(format!("{node} gets no settings from the centre, and falls back on those in its file."));
         }
         for write in world.became_confirmed(node) {

@@ -7,7 +7,6 @@ use super::config::Config;
 use super::message::{FIRST, Msg};
 use super::release::Version;
 use centre::Centre;
-use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
@@ -21,12 +20,11 @@ pub(super) struct Revisions {
     config: Config,
     centre: Centre,
     instances: Instances,
-    last_record: Option<RecordId>,
 }
 
 impl Revisions {
     pub(super) fn new(config: &Config) -> Self {
-        Self { config: config.clone(), centre: Centre::default(), instances: Instances::default(), last_record: None }
+        Self { config: config.clone(), centre: Centre::default(), instances: Instances::default() }
     }
 }
 
@@ -44,10 +42,7 @@ impl Narrator<Msg> for Revisions {
         if world.has_fault_changed() {
             self.instances.follow_pauses(world, &self.centre, step);
         }
-        // A timer of a paused node leaves no record, so a sentence would be shown at the time of an earlier step.
-        if self.last_record.replace(world.last_record()) != Some(world.last_record()) {
-            self.centre.look_for_straggler(world, &self.config, step);
-        }
+        self.centre.look_for_straggler(world, &self.config, step);
     }
 }
 

@@ -10,6 +10,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 /// Clusters with a higher number are shown only while they are not as desired.
 const ALWAYS_SHOWN: u32 = 3;
@@ -224,7 +225,7 @@ impl Clusters {
 
     fn follow_list(&mut self, node: NodeId, host: &Host, world: &World<Msg>, step: &mut Step) {
         let has_timed_out =
-            world.last_exchange().is_some_and(|(it, exchange)| it == node && exchange.fired(Timer::Silence));
+            finished_exchange(world).is_some_and(|(it, exchange)| it == node && exchange.fired(Timer::Silence));
         let has_changed = match host.informer().listing() {
             Some(_) => has_timed_out && self.waiting.insert(node),
             None => self.waiting.remove(&node),

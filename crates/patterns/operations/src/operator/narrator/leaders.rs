@@ -10,6 +10,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::finished_exchange;
 
 /// An operator after the last step.
 #[derive(Default)]
@@ -45,7 +46,7 @@ impl Leaders {
 
     pub(super) fn follow(&mut self, world: &World<Msg>, config: &Config, step: &mut Step) {
         let has_store_changed = world.changed().contains(&STORE) && self.follow_store(world, step);
-        match world.last_exchange() {
+        match finished_exchange(world) {
             Some((STORE, exchange)) => self.tell_refusal(exchange, world, step),
             Some((node, exchange)) => self.tell_step(node, exchange, world, step),
             None => {}

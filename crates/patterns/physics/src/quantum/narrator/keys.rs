@@ -7,8 +7,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::{Narrator, finished_exchange};
 
 pub(in crate::quantum) struct Keys {
     intercepted: Share,
@@ -72,7 +72,7 @@ impl Keys {
 
 impl Narrator<Msg> for Keys {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         match exchange.input {
             Input::Message { message: Msg::Errors { block, errors, sampled }, .. } => {
                 let rate = error_rate(errors, sampled);

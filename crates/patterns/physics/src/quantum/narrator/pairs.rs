@@ -8,8 +8,8 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
-use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::{Narrator, finished_exchange};
 
 const PAIR: &str = "The last pair that was delivered";
 
@@ -70,7 +70,7 @@ impl Pairs {
 
 impl Narrator<Msg> for Pairs {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let Some((node, exchange)) = world.last_exchange() else { return };
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         let Some(physics) = world.actor::<Physics>(self.config.environment()) else { return };
         if let Input::Timer(Timer::Expire(port)) = exchange.input {
             self.tell_expiry(node, physics.pair_in(port, 0), world, step);
