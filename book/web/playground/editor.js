@@ -123,7 +123,8 @@ export class Editor {
   mark(mistakes) {
     const { state } = this.view;
     const within = (/** @type {number} */ place) => Math.min(place, state.doc.length);
-    const notes = mistakes.map((mistake) => Decoration.widget({ widget: new Note(mistake), block: true, side: 1 }).range(state.doc.lineAt(within(mistake.from)).to));
+    // A note is part of its line. If it were a block of its own, input of several lines would make the editor lose the line break at the note.
+    const notes = mistakes.map((mistake) => Decoration.widget({ widget: new Note(mistake), side: 1 }).range(state.doc.lineAt(within(mistake.from)).to));
     const diagnostics = mistakes.map(({ from, to, message }) => ({ from: within(from), to: within(to), message, severity: /** @type {const} */ ('error') }));
     this.view.dispatch(setDiagnostics(state, diagnostics), { effects: NOTES.effect.of(Decoration.set(notes, true)) });
   }
