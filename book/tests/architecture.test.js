@@ -242,6 +242,18 @@ test('a form shows what the text means, also for a table and for a line that cha
   assert.equal(await page.getByLabel('Timeout').last().inputValue(), '50ms');
 });
 
+test('a click that ends a new name is not lost, and means the renamed service', async (t) => {
+  const page = await open(t, linkTo(`${HEAD}[config.services]\napp = { instances = 4, scale = { min = 1, max = 6 } }\n[workload]\npace = { rate = "20/s" }\n`));
+  await box(page, 'app').locator('[data-level]').first().waitFor();
+  assert.doesNotMatch(await box(page, 'app').textContent(), /×4/, 'the autoscaler keeps one instance');
+  await box(page, 'app').click();
+  await page.getByLabel('Name').fill('shop');
+  await page.getByRole('button', { name: 'Add call' }).click({ delay: 100 });
+  await box(page, 'shop').waitFor();
+  const { services } = parse(await textOf(page)).config;
+  assert.deepEqual([Object.keys(services), services.shop.calls], [['shop', 'service2'], ['service2']]);
+});
+
 test('a system is drawn by drag and by form, follows its text, and is kept', async (t) => {
   const page = await open(t, 'architecture.html');
   await page.locator('#blank').click();
@@ -258,9 +270,13 @@ test('a system is drawn by drag and by form, follows its text, and is kept', asy
   await page.getByLabel('Service to call').selectOption('app');
   await press(page, 'Add call');
   await verdict(page, 'would never end: app calls db calls app');
-  await press(page, 'Remove this call');
+  // Several lines at once, while the editor shows the mistake.
+  const typed = '[config.services.typed]\nload = { rate = "1/s" }\n';
+  const before = await textOf(page);
   await page.locator('.cm-content').press('Control+End');
-  await page.keyboard.insertText('[config.services.typed]\nload = { rate = "1/s" }\n');
+  await page.keyboard.insertText(typed);
+  assert.equal(await textOf(page), before + typed);
+  await press(page, 'Remove this call');
   await page.reload();
   await box(page, 'typed').waitFor();
 });

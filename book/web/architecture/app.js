@@ -13,11 +13,11 @@ import { Analysis } from './analysis.js';
 import { capacity, replay, share } from './dialogs.js';
 import { refill, showOnce } from './dom.js';
 import { Drawing } from './drawing.js';
-import { addService, connect, freeName } from './edits.js';
+import { addService, connect, freeName, rename } from './edits.js';
 import { BLANK, EXAMPLE } from './examples.js';
 import { Form } from './forms.js';
 import { RankingView } from './ranking.js';
-import { System, USERS } from './system.js';
+import { System, USERS, keysOf } from './system.js';
 import { verdictOf } from './verdict.js';
 
 /** @import { Selection } from './drawing.js' */
@@ -56,6 +56,8 @@ export class Architecture {
   /** Whether the form already shows the change that is being made. */
   #isByField = false;
   #isStarting = false;
+  /** Settles when the click that has begun in the form or the drawing has been handled. @type {Promise<unknown> | undefined} */
+  #click;
 
   constructor() {
     /** @type {Promise<import('../playground/completion.js').Schema | null> | undefined} */
@@ -92,6 +94,7 @@ export class Architecture {
       history.replaceState(null, '', `${location.pathname}${this.#lasts.value && `?for=${this.#lasts.value}`}${location.hash}`);
       this.#follow(0);
     });
+    for (const id of ['form', 'drawing']) part(id).addEventListener('mousedown', (event) => this.#beginClick(event));
     document.addEventListener('keydown', (event) => this.#press(event));
     window.addEventListener('hashchange', () => location.reload());
   }
@@ -173,17 +176,34 @@ export class Architecture {
     }
   }
 
+  /** @param {MouseEvent} event */
+  #beginClick({ button, target }) {
+    // A menu takes the release of the button.
+    if (button !== 0 || target instanceof HTMLSelectElement) return;
+    const released = new Promise((resolve) => document.addEventListener('mouseup', () => setTimeout(resolve), { once: true }));
+    this.#click = released.then(() => { this.#click = undefined; });
+  }
+
+  /** The click that ends the typing comes first. It means the old name, and its element would be replaced. @param {string} name @param {string} newName */
+  async rename(name, newName) {
+    if (this.#click) await this.#click;
+    if (!this.system?.parts.has(name) || this.system.parts.has(newName)) return;
+    const renamed = (/** @type {string} */ one) => (one === name ? newName : one);
+    const { from, to } = this.selection ?? {};
+    this.edit((system) => rename(system, name, newName), from === undefined ? undefined : { from: renamed(from), to: to && renamed(to) });
+  }
+
   /** Removes something, and says what else has changed with it. @param {(system: System) => string} change */
   remove(change) {
     const before = this.system;
     this.deselect();
     if (!before || !this.edit(change) || !this.system) return;
     const entries = (/** @type {System} */ { calls }) => calls.filter(({ from }) => from === USERS).map(({ to }) => to);
-    const faults = (/** @type {System} */ system) => [system.get('fault') ?? []].flat().length;
+    const dependants = (/** @type {System} */ system) => [system.get('fault') ?? []].flat().length + keysOf(system.get('variants')).length;
     const exposed = entries(this.system).filter((name) => !entries(before).includes(name));
     const news = [
       ...(exposed.length > 0 ? [t`Nothing calls ${exposed.join(', ')} now, so the users’ requests go there too.`] : []),
-      ...(faults(this.system) < faults(before) ? [t`The faults that named it were deleted too.`] : []),
+      ...(dependants(this.system) < dependants(before) ? [t`The faults and variants that named it were deleted too.`] : []),
     ];
     if (news.length > 0) this.notices.show('doubt', news.join(' '), [t`Undo`, () => this.editor.undo()]);
   }

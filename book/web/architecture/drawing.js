@@ -56,11 +56,14 @@ export class Drawing {
     this.#shape = shape;
     const ranking = analysis.ranked?.summary;
     const rows = counted(analysis.rows, ranking);
+    const reached = system.reached();
     for (const part of system.parts.values()) {
       const own = rows.filter((row) => partOf(row, system.parts) === part.name);
-      const [one, all] = ['instance', 'service'].map((kind) => greatest(own.filter((row) => row.kind === kind)));
+      // The failure of a service without requests costs nothing, but that does not make it safe.
+      const isIdle = !reached.has(part.name) && !greatest(own)?.share_ppm;
+      const [one, all] = ['instance', 'service'].map((kind) => greatest(own.filter((row) => !isIdle && row.kind === kind)));
       const isSinglePoint = own.some(({ target, kind }) => kind === 'instance' && ranking?.single_points_of_failure.includes(target));
-      this.#paint(system, part, { one, all, isSinglePoint }, selection?.from === part.name && !selection.to);
+      this.#paint(system, part, { one, all, isSinglePoint, simulated: own[0]?.instances, isIdle }, selection?.from === part.name && !selection.to);
     }
     for (const { from, to, element } of this.#edges) {
       element.classList.toggle('is-optional', calls.every((call) => call.from !== from || call.to !== to || system.get(...call.path, 'optional') === true));
@@ -153,15 +156,18 @@ export class Drawing {
     return box;
   }
 
-  /** @param {System} system @param {Part} part @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean }} costs @param {boolean} isSelected */
-  #paint(system, { name, kind, path }, { one, all, isSinglePoint }, isSelected) {
+  /**
+   * @param {System} system @param {Part} part @param {boolean} isSelected
+   * @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean, simulated?: number | null, isIdle: boolean }} costs An autoscaler may have `simulated` other instances than the text has.
+   */
+  #paint(system, { name, kind, path }, { one, all, isSinglePoint, simulated, isIdle }, isSelected) {
     const box = this.#boxes.get(name) ?? html('button');
-    const instances = Number(system.get(...path, 'instances') ?? 1);
+    const instances = simulated ?? Number(system.get(...path, 'instances') ?? 1);
     const loss = one ?? all;
     const level = loss && levelOf(loss);
     set(box, { 'data-kind': kind, 'data-level': level ?? '', 'data-copies': Math.min(instances, 3), 'aria-pressed': String(isSelected), title: loss ? `${name}: ${outcome(loss)}` : nameOf(name) });
     const rate = system.get('workload', 'curve') ? '' : system.get('workload', 'pace', 'rate') ?? '';
-    const plain = { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
+    const plain = isIdle ? t`gets no requests` : { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
     const chip = (/** @type {string} */ text, /** @type {Loss} */ cost) => {
       const part = leadingPart(cost)?.name;
       return html('span', { 'data-level': levelOf(cost) }, part ? t`${text} of ${part}` : text);

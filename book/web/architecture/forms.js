@@ -2,7 +2,7 @@
 import { button, html } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { nameOf } from './drawing.js';
-import { deletePart, disconnect, put, rename, withEntries } from './edits.js';
+import { deletePart, disconnect, put, withEntries } from './edits.js';
 import { USERS, keysOf } from './system.js';
 
 /**
@@ -40,6 +40,7 @@ export class Form {
       ...ofEndpoints,
     ];
     fields[0].children[0].after(this.#name(name));
+    if (system.get(...path, 'scale')) fields[0].append(html('p', { class: 'wide' }, t`It has an autoscaler in the text, which decides how many instances run.`));
     // Without any service in the text, the simulator would rank one of its own.
     const isLast = kind === 'service' && keysOf(system.get('config', 'services')).length === 1;
     return [...fields, this.#callees(name), ...(isLast ? [] : [this.#remover(t`Delete ${name}`, (now) => deletePart(now, name))])];
@@ -93,7 +94,7 @@ export class Form {
       if (wanted === name) return;
       if (!/^[\w.-]+$/.test(wanted)) input.setCustomValidity(t`Use letters, digits, “-”, “_” and “.”.`);
       else if (this.system.parts.has(wanted)) input.setCustomValidity(t`This name is taken.`);
-      if (input.reportValidity()) this.app.edit((now) => rename(now, name, wanted), { from: wanted });
+      if (input.reportValidity()) this.app.rename(name, wanted);
     });
     return html('label', { class: 'wide' }, t`Name`, input);
   }

@@ -111,11 +111,11 @@ export class RankingView {
     const harmful = row.cures.filter(({ helps, harm }) => !helps && harm).map((tried) => [t`Not advised: ${translated(tried.cure)}.`, ...effects(row, tried)].join(' '));
     const useless = row.cures.filter(({ helps, harm }) => !helps && !harm).map(({ cure }) => translated(cure)).join('; ');
     const failed = [...harmful, ...(useless ? [t`No help: ${useless}.`] : [])].map((text) => html('p', { class: 'small' }, text));
-    return [html('h3', {}, t`Cures if ${happening(row, row.worst)}`), ...row.cures.filter(({ helps }) => helps).map((tried) => this.#cure(row, tried, scenario)), ...failed];
+    return [html('h3', {}, t`Cures if ${happening(row, row.worst)}`), ...row.cures.filter(({ helps }) => helps).map((tried, index) => this.#cure(row, tried, scenario, index === 0)), ...failed];
   }
 
-  /** @param {Row} row @param {Tried} tried @param {string | undefined} scenario */
-  #cure(row, tried, scenario) {
+  /** @param {Row} row @param {Tried} tried @param {string | undefined} scenario @param {boolean} isFirst */
+  #cure(row, tried, scenario, isFirst) {
     const { app } = this;
     const name = translated(tried.cure);
     const apply = () => {
@@ -125,6 +125,7 @@ export class RankingView {
     };
     const lines = [tried.changes.join('\n'), ...tried.manifests].map((text) => html('pre', {}, text));
     return html('div', { class: 'cure' }, html('h4', {}, name), html('p', {}, effects(row, tried).join(' ')),
+      ...(isFirst ? [] : [html('p', { class: 'small' }, t`It may have a price: only the first cure was tried against the failures of other rows. Apply it, and compare the ranking.`)]),
       ...(tried.caveat ? [html('p', { class: 'small' }, ...told(tried.caveat))] : []),
       html('div', { class: 'wide' }, button(t`Apply`, { class: 'button primary', name: tried.cure, 'aria-label': t`Apply: ${name}` }, apply),
         this.#player(scenario, `${row.worst}, with ${tried.cure}`, t`If ${happening(row, row.worst)}, with ${name}: ${outcome(tried.result)}.`)),

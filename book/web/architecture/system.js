@@ -59,6 +59,13 @@ export class System {
     return this.#places.get(this.get(...path)) ?? [];
   }
 
+  /** The users, the services with a load of their own, and all that these call, directly or through others. */
+  reached() {
+    const reached = new Set([...this.parts.values()].filter(({ kind, path }) => kind === 'users' || this.get(...path, 'load')).map(({ name }) => name));
+    for (const name of reached) this.calls.filter(({ from }) => from === name).forEach(({ to }) => reached.add(to));
+    return reached;
+  }
+
   /** A service and its endpoints: each has calls of its own. @param {string} name */
   routesOf(name) {
     const path = ['config', 'services', name];
