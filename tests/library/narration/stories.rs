@@ -54,7 +54,7 @@ fn every_shipped_story_fits_its_run_in_eight_steps_and_so_does_its_cure() {
 fn a_story_that_does_not_fit_names_its_step_and_what_the_run_has() {
     for (old, new, index, message, help) in [
         ("fencing = false", "fencing = true", 5, "`no-addition-is-lost` is not violated", "no violated properties"),
-        ("look  = \"c1\"", "look = \"c9\"", 1, "nothing that is called \"c9\"", "c1"),
+        ("look  = \"c1\"", "look = \"c9\"", 1, "nothing that is called \"c9\"", "did you mean `c"),
         (
             "event = \"c1 gets the lock",
             "event = \"c1 has the lock",

@@ -15,7 +15,8 @@ const LINKED = 12;
 const FEW_CLIENTS = 3;
 /** If servers stand closer than this on the ring, their labels would lie under their neighbours. */
 const LABEL_WIDTH = 70;
-const LONGEST_LABEL = 128;
+/** How wide a label may be: at the side of the ring, and at its top or bottom, where a second line would leave the stage. */
+const LONGEST_LABEL = { side: 128, end: 200 };
 /** In a smaller ring, long labels of neighbours would overlap. */
 const CRAMPED = 105;
 /** The gap between two sides, in places of servers. */
@@ -164,10 +165,11 @@ export class Ring {
       const beside = this.isWide && Math.abs(Math.sin(angle)) > 0.7;
       target.element.dataset.label = beside ? (Math.sin(angle) > 0 ? 'right' : 'left') : Math.cos(angle) > 0.1 ? 'above' : 'below';
       // Above or below a node at the side, a centred label would reach its neighbour, so it leans outwards.
-      const lean = beside || Math.abs(Math.sin(angle)) < 0.3 ? 0 : Math.sign(Math.sin(angle));
-      const room = lean > 0 ? this.width - target.point[0] : target.point[0];
+      const isAtEnd = Math.abs(Math.sin(angle)) < 0.3;
+      const lean = beside || isAtEnd ? 0 : Math.sign(Math.sin(angle));
+      const room = lean === 0 ? Infinity : (lean > 0 ? this.width - target.point[0] : target.point[0]) + this.disc / 2;
       target.element.dataset.lean = ['left', '', 'right'][lean + 1];
-      target.element.style.setProperty('--room', `${Math.min(LONGEST_LABEL, lean === 0 ? Infinity : room + this.disc / 2)}px`);
+      target.element.style.setProperty('--room', `${Math.min(room, isAtEnd ? LONGEST_LABEL.end : LONGEST_LABEL.side)}px`);
     }
     for (const { element, point } of this.targets) element.style.translate = `${point[0].toFixed(1)}px ${point[1].toFixed(1)}px`;
     this.walls = this.islands.length < 2 ? [] : this.wallsBetween();

@@ -14,7 +14,14 @@ export function named(text, nodes) {
 export function faultWords(text, nodes) {
   const list = (some) => some.map((node) => node.name).join(' ');
   const [all, servers] = [list(nodes), list(nodes.filter((node) => !node.client))];
-  let said = recognised('faults', text).replace(`${all} -> ${all}`, T.allLinks);
+  // "drop every reply on all links", but "degrade all links".
+  const { links, within } = /^(?:drop|delay|duplicate) /.test(text) ? T.ofMessages : T.ofLinks;
+  const names = new Set(nodes.map((node) => node.name));
+  const [before, after = []] = text.split(' -> ').map((side) => side.split(/[ ,:]/));
+  const senders = before.slice(before.findLastIndex((word) => !names.has(word)) + 1).join(' ');
+  const receivers = after.slice(0, [...after, ''].findIndex((word) => !names.has(word))).join(' ');
+  let said = recognised('faults', text);
+  if (senders === receivers && senders.includes(' ')) said = said.replace(`${senders} -> ${senders}`, () => (senders === all ? links : within(senders)));
   if (servers.split(' ').length >= 3 && text.includes(servers)) {
     said = said.replaceAll(all, T.allNodes).replaceAll(servers, T.allServers).replace(`${T.allServers} (${T.allServers})`, T.allServers);
   }

@@ -19,6 +19,7 @@ const BOTTOM = 22;
 const RIGHT = 14;
 /** So few dots are drawn larger. */
 const FEW_DOTS = 20;
+const DOT = { few: 6, many: 3 };
 /** The units of a time axis, in seconds, the greatest first. @type {[number, string][]} */
 const TIME_UNITS = [[86_400, 'd'], [3_600, 'h'], [60, 'min'], [1, 's'], [1e-3, 'ms']];
 
@@ -38,7 +39,7 @@ export class DrawingPicture {
     const keys = drawing.keys.map(({ shape, ink, text }) => {
       /** @type {Point[]} */
       const points = shape === 'band' ? [[0, 2], [18, 2], [18, 10], [0, 10]] : /line|steps|link|bar/.test(shape) ? [[1, 6], [17, 6]] : [[9, 6]];
-      return html('span', {}, svg('svg', { width: 18, height: 12 }, this.mark({ shape, ink, points }, points, 16)), translated(text));
+      return html('span', {}, svg('svg', { width: 18, height: 12 }, this.mark({ shape, ink, points }, points, 16, DOT.few)), translated(text));
     });
     this.element = html('section', { class: 'cv-drawing', 'data-title': drawing.name }, html('h3', {}, translated(drawing.name)), html('p', { class: 'cv-note' }, translated(drawing.about)),
       ...drawing.panels.map((panel) => this.panel(panel, width, left, translated(drawing.about))), html('p', { class: 'cv-note' }, ...keys));
@@ -53,8 +54,10 @@ export class DrawingPicture {
     const lane = panel.y.kind === 'names' ? panel.height / panel.y.names.length : 20;
     const shades = (panel.x.kind === 'time' ? this.faults : []).map(({ from, to, text }) => (
       svg('rect', { x: x(from / 1e9), y: TOP, width: Math.max(1, x(to / 1e9) - x(from / 1e9)), height: panel.height, fill: this.palette.shade }, svg('title', {}, text))));
+    const dots = panel.marks.reduce((count, { shape, points }) => count + (shape === 'dots' ? points.length : 0), 0);
+    const dot = dots > FEW_DOTS ? DOT.many : DOT.few;
     const marks = panel.marks.filter(({ points }) => points.length > 0).map((mark) => {
-      const element = this.mark(mark, mark.points.map(([across, up]) => [x(across), y(up)]), lane);
+      const element = this.mark(mark, mark.points.map(([across, up]) => [x(across), y(up)]), lane, dot);
       if (typeof mark.since === 'number') this.timed.push({ element, since: mark.since, shown: true });
       return element;
     });
@@ -79,8 +82,8 @@ export class DrawingPicture {
     return element;
   }
 
-  /** @param {Mark} mark @param {Point[]} points In pixels. @param {number} lane The height of a lane. */
-  mark({ shape, ink, opacity = 100, text = '' }, points, lane) {
+  /** @param {Mark} mark @param {Point[]} points In pixels. @param {number} lane The height of a lane. @param {number} dot The width of a dot. */
+  mark({ shape, ink, opacity = 100, text = '' }, points, lane, dot) {
     const { palette } = this;
     const colour = typeof ink === 'object' ? palette.kinds[ink.series % 8] : { plain: palette.ink, quiet: palette.hatch, wrong: palette.wrong, pending: palette.kinds[1], done: palette.kinds[2] }[ink];
     const [[x, y], [toX, toY] = [x, y]] = points;
@@ -100,7 +103,7 @@ export class DrawingPicture {
       line: () => [stroke(`M${rounded.join('L')}`, 1.8)],
       steps: () => [stroke(`M${rounded[0]}${rounded.map(([across, up]) => `H${across}V${up}`).join('')}`, 1.8)],
       link: () => [stroke(`M${rounded.join('L')}`, 1)],
-      dots: () => [stroke(rounded.map((point) => `M${point}h0`).join(''), points.length > FEW_DOTS ? 3 : 6)],
+      dots: () => [stroke(rounded.map((point) => `M${point}h0`).join(''), dot)],
       band: () => [svg('path', { d: `M${rounded.join('L')}z`, fill: colour, 'fill-opacity': opacity === 100 ? 0.25 : 1 })],
       bar: () => (y === toY ? box(Math.min(x, toX), y - thick / 2, Math.abs(toX - x), thick) : box(Math.min(x, toX), Math.min(y, toY), Math.abs(toX - x), Math.abs(toY - y))),
       box: () => box(x - wide / 2, y - thick / 2, wide, thick),
