@@ -200,7 +200,8 @@ impl Monitor<Msg> for Exclusion {
                 STORAGE => {
                     let disk = world.confirmed(STORAGE);
                     if disk.number != disk.writes {
-                        let text = format!("1 was added {} times, and the number is {}", disk.writes, disk.number);
+                        let text =
+                            format!("the storage has made {} writes, and the number is {}", disk.writes, disk.number);
                         findings.violated(&NOTHING_LOST, text);
                     }
                 }

@@ -1,6 +1,7 @@
 //! Whether operators are told the truth.
 
 use super::account::{Account, Origin};
+use super::has_lost_writes;
 use super::{TRUE, name};
 use crate::configuration::config::Config;
 use crate::configuration::disk::Write;
@@ -76,7 +77,7 @@ impl Answers {
         };
         let asked = self.open.values().find(|(_, open)| *open == Some(request));
         // A crash may have taken back the write that was the reason.
-        let stand = account.stand(world.now()).filter(|_| world.stats().writes_lost == 0);
+        let stand = account.stand(world.now()).filter(|_| !has_lost_writes(world));
         let Some(((change, _), stand)) = asked.zip(stand) else { return };
         let has_reason = match change {
             Change::Publish(quality) => {
@@ -132,7 +133,7 @@ impl Answers {
         match (answer?, released) {
             (Answer::Released(told), Some(version)) if told == version => {
                 // The origin follows from the revision before, which a crash may have taken back.
-                let entry = account.find(version).filter(|_| world.stats().writes_lost == 0)?;
+                let entry = account.find(version).filter(|_| !has_lost_writes(world))?;
                 let fits = match change {
                     Change::Publish(Quality::Malformed) if self.validates => false,
                     Change::Publish(quality) => entry.origin == Origin::Published && entry.release.quality() == quality,

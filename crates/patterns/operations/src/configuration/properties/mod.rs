@@ -140,6 +140,11 @@ impl Watchman {
     }
 }
 
+/// Whether a crash may have taken a revision back. The writes on a wiped disk are not counted as lost.
+fn has_lost_writes(world: &World<Msg>) -> bool {
+    world.stats().writes_lost > 0 || world.rollbacks(FIRST) > 0
+}
+
 fn name(world: &World<Msg>, node: NodeId) -> &str {
     &world.info(node).name
 }

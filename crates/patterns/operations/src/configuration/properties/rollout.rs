@@ -1,6 +1,6 @@
 //! When a stage may end, and when it must.
 
-use super::{CAUSE, HEALTHY, MOVING, Watchman, at_least, at_most, name};
+use super::{CAUSE, HEALTHY, MOVING, Watchman, at_least, at_most, has_lost_writes, name};
 use crate::configuration::disk::Write;
 use crate::configuration::message::{FIRST, Msg};
 use crate::configuration::release::Quality;
@@ -13,7 +13,7 @@ impl Watchman {
     pub(super) fn withdrawal(&mut self, write: &Write, world: &World<Msg>, findings: &mut Findings) {
         let Write::Release { release, by: None, .. } = write else { return };
         // A crash may have taken back the revision that was the cause.
-        let Some(stand) = self.account.stand(world.now()).filter(|_| world.stats().writes_lost == 0) else { return };
+        let Some(stand) = self.account.stand(world.now()).filter(|_| !has_lost_writes(world)) else { return };
         let Some((began, clock)) = self.account.begun.get(&(stand.latest, stand.stage)) else { return };
         let lasted = world.now().since(*began).max(world.steady_clock(FIRST).since(*clock));
         let is_good = self.account.find(stand.latest).is_some_and(|entry| entry.release.quality() == Quality::Good);
@@ -66,7 +66,7 @@ impl Watchman {
     pub(super) fn end_of_stage(&self, write: &Write, world: &World<Msg>, findings: &mut Findings) {
         let Write::Stage(version, stage) = write else { return };
         if self.account.stand(world.now()).is_some_and(|stand| (stand.latest, stand.stage) == (*version, *stage))
-            && world.stats().writes_lost == 0
+            && !has_lost_writes(world)
         {
             findings.violated(&MOVING, format!("stage {} of {version} ended well, and begins again", stage + 1));
         }

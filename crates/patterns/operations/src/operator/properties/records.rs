@@ -163,6 +163,12 @@ impl Monitor<Msg> for Records {
                 self.catalog.apply(event, 0);
             }
         }
+        // A disk that is wiped, or has lied, takes changes back. What is written next follows from what is left.
+        let confirmed = &world.confirmed(STORE).catalog;
+        if confirmed.revision < self.catalog.revision {
+            self.catalog.clone_from(confirmed);
+            self.taken.clear();
+        }
     }
 
     fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
