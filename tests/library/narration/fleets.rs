@@ -234,3 +234,28 @@ fn a_straggler_is_not_told_at_an_earlier_record() {
         ]";
     assert_told(scenario, &["c1 rolls revision 2 back"], &["still runs revision 2"]);
 }
+
+#[test]
+fn a_wiped_server_has_lost_its_model() {
+    let scenario = "
+        title = 'A hard case'
+        pattern = 'federated'
+        seed = 1
+        duration = '1s'
+        config = { clients = 3, rounds = 3 }
+        network = { latency = '20ms' }
+        fault = [{ at = '500ms', for = '200ms', crash = 'server', wipe = true }]";
+    assert_told(scenario, &["has only the untrained model", "model 1 was lost"], &[]);
+}
+
+#[test]
+fn a_chain_that_is_destroyed_has_no_rival_blocks() {
+    let scenario = "
+        title = 'A hard case'
+        pattern = 'chain'
+        seed = 1
+        duration = '100m'
+        config = { miners = 2, peers = 1, confirmations = 1 }
+        fault = [{ at = '50m', for = '1m', crash = 'all', wipe = true }]";
+    assert_told(scenario, &["The chain is lost from block 1 on"], &["has found one already"]);
+}

@@ -117,3 +117,59 @@ fn raft_shows_its_requests_and_invents_no_reason_for_a_crash() {
     ];
     assert_told(&scenario("raft", "3s", &lines), &["c1: put k1 = 1", "acknowledged"], &["its own removal"]);
 }
+
+#[test]
+fn a_lock_counts_additions_and_not_writes() {
+    let additions =
+        "operation = [{ at = '100ms', client = 'c1', ask = 'Add' }, { at = '1s', client = 'c1', ask = 'Add' }]";
+    let wiped = [additions, "fault = [{ at = '800ms', for = '50ms', crash = 'lock', wipe = true }]"];
+    assert_told(&scenario("lock", "2s", &wiped), &["token 1 again", "for a repeat", "should be 2"], &[]);
+    let copied = [additions, "config.fencing = false", "fault = [{ at = '0s', for = '600ms', late_copy.by = '2s' }]"];
+    assert_told(&scenario("lock", "3s", &copied), &["A late copy", "should be 2"], &["should be 3"]);
+}
+
+#[test]
+fn a_transaction_that_a_wiped_disk_loses_is_told() {
+    let wipe = |node| format!("fault = [{{ at = '330ms', for = '1s', crash = '{node}', wipe = true }}]");
+    for (pattern, node, told, untold) in [
+        ("tcc", "manager", "bank1: still reserved", "wait for its return"),
+        ("saga", "orchestrator", "has lost its record of saga 1", "wait for its return"),
+        ("two_phase_commit", "bank2", "bank2: vote lost", "aborted"),
+    ] {
+        assert_told(&scenario(pattern, "4s", &[BANKS, TRANSFER, &wipe(node)]), &[told], &[untold]);
+    }
+}
+
+#[test]
+fn a_read_is_stale_although_a_lost_index_is_used_again() {
+    let lines = [
+        "config = { nodes = 3, election_timeout = '300ms..600ms', heartbeat = '100ms' }",
+        "operation = [
+            { at = '1s', client = 'c1', ask = 'put k1=1' },
+            { at = '2s', client = 'c1', ask = 'put k1=2' },
+            { at = '4s', client = 'c1', ask = 'get k1' },
+        ]",
+        "fault = [{ at = '1800ms', lying_sync = 'all' }, { at = '2600ms', for = '100ms', crash = 'all' }]",
+    ];
+    assert_told(&scenario("raft", "5s", &lines), &["misses a write", "stale"], &[]);
+}
+
+#[test]
+fn a_wrong_clock_is_not_told_as_real_time() {
+    let failover = ["fault = [{ at = '0s', clock_drift = { who = 'all', by = '20%' } }, { at = '1s', crash = 'n1' }]"];
+    assert_told(&scenario("failover", "2s", &failover), &["by its own clock, the monitor"], &["ms, the monitor"]);
+    let fault =
+        "fault = [{ at = '280ms', pause = 'c1' }, { at = '300ms', clock_step = { who = 'manager', by = '60s' } }]";
+    let tcc = [BANKS, TRANSFER, "config.scan_interval = '500ms'", fault];
+    assert_told(&scenario("tcc", "2s", &tcc), &["By its own clock, the manager"], &["The manager has waited"]);
+}
+
+#[test]
+fn a_wiped_log_loses_its_old_records_and_not_the_new_ones() {
+    let lines = [
+        "config = { partitions = 1, consumers = 1 }",
+        "workload.pace = { rate = '1/s', arrivals = 'constant' }",
+        "fault = [{ at = '2500ms', for = '200ms', crash = 'all', wipe = true }]",
+    ];
+    assert_told(&scenario("log", "5s", &lines), &["3 acknowledged records are lost"], &["the latest leader lacks"]);
+}

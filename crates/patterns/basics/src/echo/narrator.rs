@@ -42,15 +42,21 @@ pub(super) struct Payments {
 
 impl Payments {
     /// Tells of a request that the server has answered from its memory, or ignored.
-    fn serve(&mut self, server: &Server, exchange: &Exchange<Msg>, step: &mut Step) {
+    fn serve(&mut self, server: &Server, is_syncing: bool, exchange: &Exchange<Msg>, step: &mut Step) {
         let before = std::mem::replace(&mut self.executions, server.executions());
         let Input::Message { from: client, message: Msg::Request { id, .. } } = exchange.input else { return };
         let bill = self.bills.entry(client).or_default();
         let Some(place) = bill.place_of(id).filter(|_| server.executions() == before) else { return };
         let number = place + 1;
-        step.key(match bill.requests[place].executions == 0 && exchange.sent().next().is_none() {
-            true => format!("The server takes request {number} of {client} for an old one, and does not execute it."),
-            false => format!("The server recognises request {number} of {client}, and does not execute it again."),
+        step.key(match (bill.requests[place].executions, exchange.sent().next()) {
+            // An execution is told only when it is on the disk.
+            (0, Some(_)) if is_syncing => {
+                format!("The server has already begun request {number} of {client}, and does not begin it again.")
+            }
+            (0, None) => {
+                format!("The server takes request {number} of {client} for an old one, and does not execute it.")
+            }
+            _ => format!("The server recognises request {number} of {client}, and does not execute it again."),
         });
     }
 }
@@ -188,7 +194,7 @@ impl Narrator<Msg> for Payments {
         }
         let Some((node, exchange)) = finished_exchange(world) else { return };
         if let Some(server) = world.actor::<Server>(node) {
-            return self.serve(server, exchange, step);
+            return self.serve(server, world.unconfirmed(node) > 0, exchange, step);
         }
         let bill = self.bills.entry(node).or_default();
         for (_, message) in exchange.sent() {

@@ -5,7 +5,7 @@ use super::message::{LOCK, Msg, STORAGE, Timer, Token};
 use super::server::{LockService, State};
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
-use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
@@ -20,14 +20,16 @@ pub(super) struct Holders {
     holder: Option<(NodeId, Token)>,
     /// Whether the lock service was waiting for earlier leases to end.
     is_closed: bool,
+    /// The largest token that its disk has ever confirmed.
+    newest_token: Token,
     /// The number in the storage after the last step, and how often it had been written.
     number: u64,
     writes: u64,
-    /// How many writes the storage's disk had confirmed, and how many of these crashes have taken back.
+    /// How many writes the storage's disk had confirmed, and how many additions among them crashes have taken back.
     confirmed: u64,
-    forgotten: u64,
-    /// The writes that the storage has carried out: by whom, with which token, and which number.
-    written: OrderedSet<(NodeId, Token, u64)>,
+    forgotten: usize,
+    /// The additions that the storage has acknowledged, by client, token and number. Each has the count of writes after it.
+    written: OrderedMap<(NodeId, Token, u64), u64>,
 }
 
 /// Each client has a colour of its own.
@@ -56,12 +58,20 @@ impl Holders {
         let Some((LOCK, exchange)) = finished_exchange(world) else { return };
         let is_awaited = |(client, op)| world.actor::<Client>(client).is_some_and(|it| it.op() == Some(op));
         match (before, self.holder) {
+            (None, Some((client, token))) if token <= self.newest_token && world.rollbacks(LOCK) > 0 => {
+                step.key(format!(
+                    "The lock service has lost its count of tokens in a crash, and gives {client} token {token} again."
+                ));
+            }
             (None, Some((client, token))) if !service.holder().is_some_and(is_awaited) => {
                 step.routine(format!("The lock service grants a late request of {client}, with token {token}."))
             }
             (None, Some((client, token))) => step.routine(format!("{client} gets the lock, with token {token}.")),
             (Some((client, _)), None) if exchange.input == Input::Timer(Timer::Expire) => {
-                step.key(format!("The lease of {client} runs out, so the lock service takes the lock back."));
+                step.key(match world.steady_clock(LOCK).as_nanos() == world.now().as_nanos() {
+                    true => format!("The lease of {client} runs out, so the lock service takes the lock back."),
+                    false => format!("By its own clock, the lock service finds that the lease of {client} has run out. It takes the lock back."),
+                });
             }
             (Some((client, _)), None) => match exchange.input {
                 Input::Message { from, .. } if from != client => {
@@ -107,19 +117,27 @@ impl Holders {
         let disk = world.node(STORAGE).disk();
         let (before, fence) = (self.number, disk.fence);
         let is_awaited = |token| world.actor::<Client>(*client).is_some_and(|it| it.token() == Some(token));
-        let is_copy = match *message {
-            Msg::Write(token, number) if disk.writes != self.writes => !self.written.insert((*client, token, number)),
-            _ => false,
-        };
+        let mut is_copy = false;
+        if let (&Msg::Write(token, number), Some((_, Msg::Written(_)))) = (message, exchange.sent().next()) {
+            let addition = (*client, token, number);
+            is_copy = self.written.contains_key(&addition);
+            self.written.entry(addition).or_insert(disk.writes);
+        }
         match (message, exchange.sent().next()) {
             (_, Some((_, Msg::Rejected(token)))) => step.key(format!(
                 "The storage rejects {client}: its token {token} is older than token {fence}, which the storage has seen."
             )),
             (Msg::Read(token), _) if is_awaited(*token) => step.routine(format!("{client} reads the number {before}.")),
-            (Msg::Write(..), _) if disk.writes == self.writes => {}
+            (Msg::Write(..), _) if disk.writes == self.writes && is_copy => {}
+            (Msg::Write(token, _), _) if disk.writes == self.writes => step.harm(format!(
+                "Token {token} was granted twice, so the storage takes the write of {client} for a repeat. It acknowledges the write without making it, and an addition is lost."
+            )),
             (Msg::Write(_, number), _) if is_copy && *number <= before => step.harm(format!(
                 "A late copy of a write of {client} sets the number to {number} again. The number was {before} already, so an addition is lost."
             )),
+            (Msg::Write(_, number), _) if is_copy => {
+                step.key(format!("A late copy of a write of {client} sets the number to {number} again."));
+            }
             (Msg::Write(_, number), _) if *number <= before => step.harm(format!(
                 "{client} writes {number}, based on a number that it read too long ago. The number was {before} already, so an addition is lost."
             )),
@@ -134,8 +152,12 @@ impl Holders {
         }
         let disk = world.node(STORAGE).disk();
         let confirmed = world.confirmed(STORAGE).writes;
+        if disk.writes < self.writes {
+            let lost = self.written.values().filter(|count| (disk.writes + 1..=self.confirmed).contains(count));
+            self.forgotten += lost.count();
+            self.written.retain(|_, count| *count <= disk.writes);
+        }
         if confirmed < self.confirmed {
-            self.forgotten += self.confirmed - confirmed;
             step.harm(format!(
                 "The storage loses additions that it has confirmed: the number falls from {} back to {}.",
                 self.number, disk.number
@@ -144,7 +166,7 @@ impl Holders {
         self.confirmed = confirmed;
         self.number = disk.number;
         self.writes = disk.writes;
-        let additions = disk.writes + self.forgotten;
+        let additions = (self.written.len() + self.forgotten) as u64;
         let mut number = vec![Cell::new(disk.number.to_string(), Ink::Plain)];
         if disk.number < additions {
             number.push(Cell::new(format!("should be {additions}"), Ink::Wrong));
@@ -161,6 +183,7 @@ impl Narrator<Msg> for Holders {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let before = (self.holder, self.is_closed);
         self.follow_lock(world, step);
+        self.newest_token = self.newest_token.max(world.confirmed(LOCK).granted);
         let has_all_changed = before != (self.holder, self.is_closed) || world.has_fault_changed();
         for (node, client) in world.actors::<Client>() {
             if has_all_changed || world.changed().contains(&node) {

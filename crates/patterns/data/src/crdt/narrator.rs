@@ -40,6 +40,8 @@ pub(super) struct Values {
     additions: OrderedMap<Key, Vec<(Dot, Option<Dot>)>>,
     acknowledged: Vec<Dot>,
     lost: usize,
+    /// How many acknowledged writes have lost to earlier ones with later timestamps.
+    overruled: usize,
     /// When to count what a crash has destroyed.
     count_at: Option<Time>,
     /// Two replicas that a partition has made differ.
@@ -171,6 +173,30 @@ impl Values {
         self.lost = self.lost.max(lost);
     }
 
+    /// With a wrong clock, a replica can have every acknowledged update and still keep an older value.
+    fn count_overruled(&mut self, world: &World<Msg>, step: &mut Step) {
+        if self.config.replicas().all(|node| world.local_clock(node).as_nanos() == world.now().as_nanos()) {
+            return;
+        }
+        let documents = world.running::<Replica>().map(|(_, replica)| &replica.document);
+        let Some(document) = documents.max_by_key(|document| document.seen().len()) else { return };
+        let mut writes = Vec::new();
+        for query in &self.queries {
+            if let (Op::Map(op), Answer::Store(answer)) = (query, document.read(*query)) {
+                writes.extend(self.clients.newer_than(op.key(), answer.values()));
+            }
+        }
+        writes.retain(|(place, _)| !self.clients.is_lost(*place));
+        if writes.is_empty() || !self.acknowledged.iter().all(|dot| document.seen().contains(*dot)) {
+            return;
+        }
+        let sentence =
+            "A clock is wrong, so an earlier write has a later timestamp. The merge keeps the earlier write.";
+        self.once.key(world, step, sentence.to_owned());
+        self.overruled += self.clients.lose(writes, step).len();
+        self.show_totals(step);
+    }
+
     /// Says whether the running replicas agree.
     fn compare(&mut self, world: &World<Msg>, step: &mut Step) -> Cell {
         let replicas: Vec<_> = world.running::<Replica>().map(|(node, replica)| (node, &replica.document)).collect();
@@ -226,6 +252,9 @@ impl Values {
         if self.lost > 0 {
             updates.push(Cell::new(format!("{} lost", self.lost), Ink::Wrong));
         }
+        if self.overruled > 0 {
+            updates.push(Cell::new(format!("{} lost to a wrong clock", self.overruled), Ink::Wrong));
+        }
         step.show(CLIENTS, "updates", updates);
         self.clients.show_reads(if self.needs_fresh_reads { Ink::Wrong } else { Ink::Pending }, step);
     }
@@ -266,6 +295,9 @@ impl Narrator<Msg> for Values {
         }
         if has_changed {
             self.show_replicas(world, step);
+        }
+        if has_changed || !world.history().is_empty() {
+            self.count_overruled(world, step);
         }
         let counts = self.count_at.take_if(|time| *time <= world.now()).is_some();
         if counts {

@@ -2,6 +2,7 @@
 
 use super::message::{Disk, Msg};
 use super::{CANDIDACIES, Config, server};
+use crate::keyspace::narrator::has_drifted;
 use crate::keyspace::{Key, Value};
 use crate::once::Once;
 use crate::replication::log::{Contents, Term};
@@ -69,6 +70,10 @@ impl Failovers {
             Input::Timer(_) if term != before => {
                 return step.key(format!("The monitor {monitor} chooses {primary} as the new primary."));
             }
+            Input::Timer(_) if exchange.has_counted(CANDIDACIES) && has_drifted(world, monitor) => format!(
+                "For {} by its own clock, the monitor {monitor} has had no sign that the primary {primary} works. It calls a vote on a failover.",
+                self.config.down_after
+            ),
             Input::Timer(_) if exchange.has_counted(CANDIDACIES) => format!(
                 "For {}, the monitor {monitor} has had no sign that the primary {primary} works. It calls a vote on a failover.",
                 self.config.down_after

@@ -18,6 +18,11 @@ pub(crate) fn after_arrivals<P: Protocol>(world: &World<P>) -> Time {
     world.now() + Span::from_millis(50) + world.slowest_ever().times(2)
 }
 
+/// Whether the timers of a node run, or have run, too fast or too slowly.
+pub(crate) fn has_drifted<P: Protocol>(world: &World<P>, node: NodeId) -> bool {
+    world.steady_clock(node).as_nanos() != world.now().as_nanos()
+}
+
 /// An operation that has succeeded.
 pub(crate) struct Success {
     pub(crate) client: NodeId,
@@ -41,7 +46,7 @@ pub(crate) struct Clients {
     /// The places of the lost writes.
     lost: OrderedSet<usize>,
     failures: u64,
-    /// The writes that were given up, and may take effect or not.
+    /// The operations that were given up.
     unknown: u64,
     once: Once,
 }
@@ -68,7 +73,7 @@ impl Clients {
                     if *outcome == Outcome::Ok {
                         successes.push(self.succeed(*client, place, op, values, step));
                     } else if answer.is_some() {
-                        match op.written().is_some() && *outcome == Outcome::Unknown {
+                        match *outcome == Outcome::Unknown {
                             true => self.unknown += 1,
                             false => self.failures += 1,
                         }
@@ -187,6 +192,7 @@ pub(crate) fn listed(values: impl Iterator<Item = Option<Value>>) -> Option<Stri
 /// It names no client, so that an outage is not told once for each of them.
 fn failure(op: Op, outcome: Outcome) -> &'static str {
     match (op, outcome) {
+        (Op::Get(_), Outcome::Unknown) => "A client gives up on a read.",
         (Op::Get(_), _) => "A read of a client fails.",
         (_, Outcome::Failed) => "A write of a client fails, and has no effect.",
         _ => "A client gives up on a write, and does not know whether it takes effect.",

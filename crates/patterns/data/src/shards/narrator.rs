@@ -6,6 +6,7 @@ use super::map::{Layout, Map, Migration, slot};
 use super::message::Msg;
 use super::server::Server;
 use super::{Config, KEYS_MIGRATED, properties};
+use crate::keyspace::narrator::has_drifted;
 use crate::keyspace::{Key, Value};
 use crate::once::Once;
 use crate::replication::log::Term;
@@ -149,7 +150,10 @@ impl Slots {
         for (known, chosen) in self.map.terms.iter_mut().zip(&controller.core.machine().terms) {
             if chosen > known {
                 let (old, new) = (known.primary, chosen.primary);
-                step.key(format!("The lease of {old} has run out, so the controllers choose {new} to replace it."));
+                step.key(match has_drifted(world, node) {
+                    true => format!("By the clock of {node}, the lease of {old} has run out. The controllers choose {new} to replace it."),
+                    false => format!("The lease of {old} has run out, so the controllers choose {new} to replace it."),
+                });
                 *known = *chosen;
             }
         }

@@ -45,6 +45,8 @@ struct Round {
 pub(super) struct Story {
     federation: Fixed<Federation>,
     checkpoints: Checkpoints,
+    /// The number of the model that the table shows.
+    version: u32,
     round: Round,
     training: OrderedSet<NodeId>,
     told: OrderedSet<(NodeId, Habit)>,
@@ -71,6 +73,7 @@ impl Story {
         Self {
             federation: federation.clone(),
             checkpoints: Checkpoints::default(),
+            version: 0,
             round: Round::default(),
             training: OrderedSet::new(),
             told: OrderedSet::new(),
@@ -168,34 +171,55 @@ impl Story {
         let score = self.federation.task.evaluate(&after.model);
         let percent = 100 * score.right / score.tested.max(1);
         let version = after.version;
+        self.version = version;
         step.routine(format!(
-            "The server combines the updates into model {version}, which gets {percent}% of the test right."
+            "The server combines the updates into model {version}, which gets {percent}% of the test examples right."
         ));
         let has_lies = after.used.iter().any(|(client, _)| self.federation.config.is_liar(*client));
         if !after.model.is_finite() || !score.loss.is_finite() || score.loss > 20.0 * self.untrained_loss {
             if std::mem::replace(&mut self.damage, Damage::Diverged) < Damage::Diverged {
-                step.harm(format!("Model {version} has diverged: its error is out of all bounds. It gets {percent}% of the test right."));
+                step.harm(format!("Model {version} has diverged: its error is out of all bounds. It gets {percent}% of the test examples right."));
             }
         } else if score.loss <= self.untrained_loss {
             self.damage = Damage::None;
         } else if has_lies && self.damage == Damage::None {
             self.damage = Damage::Poisoned;
-            step.harm(format!("The server has mixed false updates into model {version}, which is worse than an untrained one. It gets {percent}% of the test right."));
+            step.harm(format!("The server has mixed false updates into model {version}, which is worse than an untrained one. It gets {percent}% of the test examples right."));
         }
         let ink = if self.damage == Damage::None { Ink::Plain } else { Ink::Wrong };
-        let cells = vec![
-            Cell::new(format!("model {version}"), Ink::Plain),
-            Cell::new(format!("{percent}% of the test right"), ink),
-        ];
+        let cells =
+            vec![Cell::new(format!("model {version}"), Ink::Plain), Cell::new(format!("accuracy {percent}%"), ink)];
         step.show(MODEL, "latest", cells);
         if self.federation.is_finished(after) {
             step.key(match score.worst {
                 (class, 0) if self.damage == Damage::None => format!(
-                    "Training ends. The model gets {percent}% of the test right, but never recognises class {class}."
+                    "Training ends. The model gets {percent}% of the test examples right, but never recognises class {class}."
                 ),
-                _ => format!("Training ends. The model gets {percent}% of the test right."),
+                _ => format!("Training ends. The model gets {percent}% of the test examples right."),
             });
         }
+    }
+
+    fn tell_loss(&mut self, world: &World<Msg>, step: &mut Step) {
+        let version = world.node(SERVER).disk().version;
+        if version >= self.version {
+            return;
+        }
+        let lost = std::mem::replace(&mut self.version, version);
+        self.damage = Damage::None;
+        let sentence = match version {
+            0 => format!("The server loses model {lost} in the crash, and has only the untrained model."),
+            _ => format!("The server loses model {lost} in the crash, and is back at model {version}."),
+        };
+        // Only a disk that is wiped, or has lied, loses a model that the clients have seen.
+        let is_harm = world.rollbacks(SERVER) > 0;
+        if is_harm {
+            step.harm(sentence)
+        } else {
+            step.key(sentence)
+        }
+        let loss = Cell::new(format!("model {lost} was lost"), if is_harm { Ink::Wrong } else { Ink::Pending });
+        step.show(MODEL, "latest", vec![Cell::new(format!("model {version}"), Ink::Plain), loss]);
     }
 
     fn follow_server(&mut self, exchange: &Exchange<Msg>, world: &World<Msg>, step: &mut Step) {
@@ -215,6 +239,7 @@ impl Story {
 
 impl Narrator<Msg> for Story {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
+        self.tell_loss(world, step);
         let Some((node, exchange)) = finished_exchange(world) else { return };
         if let Some(client) = world.actor::<Client>(node) {
             return self.follow_client(node, client, exchange, step);

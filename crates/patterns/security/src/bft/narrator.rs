@@ -30,6 +30,7 @@ struct Seen {
     /// Where it lacks votes, and how much power it has heard.
     shortage: Option<((Height, Round), u32)>,
     short_since: Time,
+    rollbacks: u32,
 }
 
 pub(super) struct Story {
@@ -99,6 +100,9 @@ impl Story {
             seen.short_since = world.now();
         }
         if *input == Input::Start {
+            if std::mem::replace(&mut seen.rollbacks, world.rollbacks(node)) < seen.rollbacks {
+                step.key(format!("{node} restarts without writes that its disk had confirmed. It may have forgotten what it has signed and committed."));
+            }
             return;
         }
         if height > before.0 {

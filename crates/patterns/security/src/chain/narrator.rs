@@ -58,6 +58,19 @@ impl Story {
         }
     }
 
+    fn tell_loss(&mut self, world: &World<Msg>, step: &mut Step) {
+        let records = world.ids().flat_map(|id| &world.node(id).disk().records);
+        let heights = records.filter_map(|record| match record {
+            Record::Block(block) => Some(block.id.height),
+            _ => None,
+        });
+        let first = heights.max().unwrap_or(0) + 1;
+        if self.finders.contains_key(&first) {
+            step.harm(format!("The chain is lost from block {first} on: the crash has destroyed the last copies."));
+            self.finders.retain(|height, _| *height < first);
+        }
+    }
+
     fn follow_attacker(&mut self, id: NodeId, attacker: &Attacker, exchange: &Exchange<Msg>, step: &mut Step) {
         let Some(attack) = self.attack else { return };
         let has_secret = !attacker.secret.is_empty();
@@ -179,6 +192,9 @@ impl Narrator<Msg> for Story {
             } else if let Some(attacker) = world.actor::<Attacker>(id) {
                 self.follow_attacker(id, attacker, exchange, step);
             }
+        }
+        if world.changed().iter().any(|id| !world.is_up(*id) && world.rollbacks(*id) > 0) {
+            self.tell_loss(world, step);
         }
         for id in world.changed() {
             let Some(merchant) = world.actor::<Merchant>(*id) else { continue };

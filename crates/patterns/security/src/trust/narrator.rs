@@ -13,6 +13,7 @@ use faultlab_scenario::{Narrator, finished_exchange};
 #[derive(Default)]
 pub(super) struct Story {
     newest_root: u32,
+    root_count: usize,
     /// The last root that has expired while it still signed.
     expired_root: u32,
     proxies: OrderedMap<NodeId, Seen>,
@@ -44,10 +45,14 @@ fn is_denied(node: NodeId, world: &World<Msg>) -> bool {
 }
 
 impl Story {
-    fn tell_roots(&mut self, roots: &Roots, step: &mut Step) {
+    fn tell_roots(&mut self, roots: &Roots, world: &World<Msg>, step: &mut Step) {
         let Some(&Certificate { root, .. }) = roots.certificates.last() else { return };
         let before = std::mem::replace(&mut self.newest_root, root);
-        if root == 1 {
+        let count = std::mem::replace(&mut self.root_count, roots.certificates.len());
+        let is_retirement = root == before && self.root_count < count;
+        if root <= before && !is_retirement && world.rollbacks(AUTHORITY) > 0 {
+            step.key(format!("The authority has lost root {root} in a crash, and makes it again."));
+        } else if root == 1 {
             step.routine("The authority makes root 1, with which it signs the certificates of the proxies.");
         } else if root == before {
             step.key("The authority retires an old root.");
@@ -61,7 +66,7 @@ impl Story {
     fn follow_servers(&mut self, world: &World<Msg>, step: &mut Step) {
         for change in world.became_confirmed(AUTHORITY).iter().chain(world.became_confirmed(CONTROL)) {
             match *change {
-                Change::Roots(ref roots) => self.tell_roots(roots, step),
+                Change::Roots(ref roots) => self.tell_roots(roots, world, step),
                 Change::Signing(Certificate { root, .. }, _) if root > 1 => {
                     let is_behind = |node: &NodeId| world.node(*node).disk().bundle.roots.get(root).is_none();
                     step.key(match world.actors::<Proxy>().map(|(node, _)| node).find(is_behind) {

@@ -58,6 +58,10 @@ impl Stage for Progress {
     fn booking(self) -> Booking {
         if self == Self::Done { Booking::Booked } else { Booking::NotBooked }
     }
+
+    fn has_taken_effect(self) -> bool {
+        self.is_taken()
+    }
 }
 
 pub(super) struct Sagas {
@@ -128,6 +132,19 @@ impl Sagas {
             _ => return,
         };
         saga.key(step, sentence);
+    }
+
+    /// Tells of the sagas that a crash has taken from the orchestrator's log.
+    fn orchestrator_crashes(&mut self, world: &World<Msg>, node: NodeId, step: &mut Step) {
+        let log = &world.confirmed(node).log;
+        for deal in self.board.open() {
+            let is_lost = !log.open.contains(deal) && log.done(deal).is_none();
+            if let Some(saga) = self.board.get_mut(deal).filter(|it| is_lost && it.status.is_some() && !it.has_ended) {
+                let number = saga.number;
+                saga.status = Some(Cell::new("lost by the orchestrator", Ink::Wrong));
+                saga.harm(step, format!("The orchestrator has lost its record of saga {number} in the crash."));
+            }
+        }
     }
 
     /// A write is on the disk, where no crash undoes it.
@@ -247,13 +264,16 @@ impl Narrator<Msg> for Sagas {
     const TABLES: &[&str] = &[SAGAS, ACCOUNTS];
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let crashed = self.board.advance(world);
+        let crashed = self.board.advance(world, step);
         if let Some((node, exchange)) = finished_exchange(world) {
             self.receives(node, exchange, step);
             exchange.sent().for_each(|(to, message)| self.sends(node, to, message, exchange, step));
         }
         for &node in world.changed() {
             world.became_confirmed(node).iter().for_each(|write| self.writes(node, write, world, step));
+        }
+        if let Some(node) = self.orchestrator.filter(|node| crashed.contains(node) && world.rollbacks(*node) > 0) {
+            self.orchestrator_crashes(world, node, step);
         }
         if let Some(orchestrator) = self.orchestrator.filter(|node| !world.confirmed(*node).log.open.is_empty()) {
             if crashed.contains(&orchestrator) {

@@ -1,14 +1,14 @@
 //! A run in plain words: what each participant has reserved, and what becomes of calls that are late, lost or repeated.
 
 use super::config::{Config, OnExpiry};
-use super::disk::Write;
+use super::disk::{Status, Write};
 use super::message::{Answer, Msg, Timer};
 use super::{CALLS_AGAIN, EMPTY_CANCELS, HANGING_TRIES, TIMEOUTS, TRIES_TIMED_OUT};
 use crate::barrier::Phase;
 use crate::business::DealId;
 use crate::business::narrator::{ACCOUNTS, Board, Booking, Stage, Transaction, balance_cells};
+use faultlab_core::actor::Input;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
@@ -80,7 +80,8 @@ impl Reservations {
     }
 
     /// Tells what leaves no trace on a disk: timeouts, and calls that change no balance.
-    fn sends(&mut self, node: NodeId, to: NodeId, message: &Msg, exchange: &Exchange<Msg>, step: &mut Step) {
+    fn sends(&mut self, world: &World<Msg>, to: NodeId, message: &Msg, step: &mut Step) {
+        let Some((node, exchange)) = finished_exchange(world) else { return };
         let deal = match *message {
             Msg::Begin { deal, ref parts } => return self.board.begin(deal, node, parts, step),
             Msg::Tried { deal, .. } | Msg::Done { deal, .. } | Msg::Overdue { deal } => deal,
@@ -91,6 +92,7 @@ impl Reservations {
         let (number, before) = (transaction.number, transaction.stage(node));
         let is_scan = exchange.input == Input::Timer(Timer::Scan);
         let is_decided = transaction.outcome.is_some();
+        let is_clock_wrong = has_wrong_clock(world, node);
         let sentence = match (message, before) {
             (Msg::Tried { .. }, Branch::CancelledEarly) if exchange.has_counted(HANGING_TRIES) => {
                 transaction.set(node, Branch::LateTryRefused);
@@ -116,11 +118,21 @@ impl Reservations {
                     "A try of transaction {number} is not answered in time, but {node} asks the manager to confirm."
                 )
             }
+            (Msg::Cancel { .. }, _) if !is_decided && exchange.has_counted(TIMEOUTS) && is_clock_wrong => {
+                format!(
+                    "By its own clock, the manager has waited too long for a request to confirm or cancel transaction {number}."
+                )
+            }
             (Msg::Cancel { .. }, _) if !is_decided && exchange.has_counted(TIMEOUTS) => {
                 format!("The manager has waited too long for a request to confirm or cancel transaction {number}.")
             }
             (Msg::Confirm { .. } | Msg::Cancel { .. }, _) if is_scan && exchange.has_counted(CALLS_AGAIN) => {
                 format!("The manager has no answer from {to} about transaction {number}, and calls it again.")
+            }
+            (Msg::Overdue { .. }, _) if is_clock_wrong => {
+                format!(
+                    "By its own clock, {node} finds that the reservation of transaction {number} has expired. It asks the manager what to do."
+                )
             }
             (Msg::Overdue { .. }, _) => {
                 format!("The reservation of transaction {number} has expired, so {node} asks the manager what to do.")
@@ -163,8 +175,31 @@ impl Reservations {
         }
     }
 
+    /// Tells of the transactions and decisions that a crash has taken from the manager's log.
+    fn manager_crashes(&mut self, world: &World<Msg>, step: &mut Step) {
+        let log = &world.confirmed(self.manager).log;
+        for deal in self.board.open() {
+            let Some(transaction) = self.board.get_mut(deal) else { continue };
+            let number = transaction.number;
+            match log.open.get(deal) {
+                _ if transaction.status.is_none() || transaction.has_ended => {}
+                None if log.ended.get(deal).is_none() => {
+                    transaction.status = Some(lost_cell());
+                    transaction
+                        .harm(step, format!("The manager has lost its record of transaction {number} in the crash."));
+                }
+                Some(global) if global.status == Status::Trying && transaction.outcome.is_some() => {
+                    transaction.status = Some(Cell::new("decision lost", Ink::Wrong));
+                    transaction
+                        .harm(step, format!("The manager has lost its decision on transaction {number} in the crash."));
+                }
+                _ => {}
+            }
+        }
+    }
+
     /// A write is on the disk, where no crash undoes it.
-    fn writes(&mut self, node: NodeId, write: &Write, step: &mut Step) {
+    fn writes(&mut self, world: &World<Msg>, node: NodeId, write: &Write, step: &mut Step) {
         let (Write::Call { deal, runs: true, .. }
         | Write::Begin { deal, .. }
         | Write::Decide { deal, .. }
@@ -174,7 +209,7 @@ impl Reservations {
         };
         let Some(transaction) = self.board.get_mut(deal) else { return };
         match *write {
-            Write::Call { phase, .. } => carry_out(transaction, node, phase, self.releases_on_expiry, step),
+            Write::Call { phase, .. } => carry_out(transaction, world, node, phase, self.releases_on_expiry, step),
             Write::Decide { confirm, .. } => decide(transaction, confirm, step),
             Write::End { .. } => end(transaction, step),
             _ => transaction.status = Some(Cell::new("no decision yet", Ink::Pending)),
@@ -189,7 +224,18 @@ impl Reservations {
     }
 }
 
-fn carry_out(transaction: &mut Transaction<Branch>, node: NodeId, phase: Phase, may_expire: bool, step: &mut Step) {
+fn has_wrong_clock(world: &World<Msg>, node: NodeId) -> bool {
+    world.local_clock(node).as_nanos() != world.now().as_nanos()
+}
+
+fn carry_out(
+    transaction: &mut Transaction<Branch>,
+    world: &World<Msg>,
+    node: NodeId,
+    phase: Phase,
+    may_expire: bool,
+    step: &mut Step,
+) {
     let number = transaction.number;
     match (phase, transaction.stage(node)) {
         (Phase::Forward, Branch::Confirmed) if transaction.has_ended => {
@@ -221,10 +267,15 @@ fn carry_out(transaction: &mut Transaction<Branch>, node: NodeId, phase: Phase, 
         }
         (Phase::Back, Branch::Reserved) if may_expire && transaction.outcome != Some(false) => {
             transaction.set(node, Branch::Cancelled);
-            transaction.key(
-                step,
-                format!("The reservation of transaction {number} has expired, so {node} releases it on its own."),
-            );
+            let sentence = match has_wrong_clock(world, node) {
+                true => format!(
+                    "By its own clock, {node} finds that the reservation of transaction {number} has expired. It releases it on its own."
+                ),
+                false => {
+                    format!("The reservation of transaction {number} has expired, so {node} releases it on its own.")
+                }
+            };
+            transaction.key(step, sentence);
         }
         (Phase::Back, Branch::Reserved | Branch::Hanging) => {
             transaction.set(node, Branch::Cancelled);
@@ -262,22 +313,40 @@ fn end(transaction: &mut Transaction<Branch>, step: &mut Step) {
     }
 }
 
+fn lost_cell() -> Cell {
+    Cell::new("lost by the manager", Ink::Wrong)
+}
+
+/// The manager presumes that a transaction it does not know is cancelled, but cannot know whom to call.
+fn abandon(transaction: &mut Transaction<Branch>, step: &mut Step) {
+    let number = transaction.number;
+    while let Some(node) = transaction.find(|branch| branch == Branch::Reserved) {
+        transaction.set(node, Branch::Hanging);
+        transaction.harm(
+            step,
+            format!(
+                "The client is told that transaction {number} is cancelled, but {node} still holds its reservation."
+            ),
+        );
+    }
+}
+
 impl Narrator<Msg> for Reservations {
     const TABLES: &[&str] = &[TRANSACTIONS, ACCOUNTS];
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let crashed = self.board.advance(world);
-        if let Some((node, exchange)) = finished_exchange(world) {
-            exchange.sent().for_each(|(to, message)| self.sends(node, to, message, exchange, step));
+        let crashed = self.board.advance(world, step);
+        if let Some((_, exchange)) = finished_exchange(world) {
+            exchange.sent().for_each(|(to, message)| self.sends(world, to, message, step));
         }
         for &node in world.changed() {
-            world.became_confirmed(node).iter().for_each(|write| self.writes(node, write, step));
+            world.became_confirmed(node).iter().for_each(|write| self.writes(world, node, write, step));
             if world.became_confirmed(node).iter().any(|write| matches!(write, Write::Forget { .. })) {
                 self.forgets(world, node, step);
             }
         }
         for &node in crashed.iter().filter(|node| world.rollbacks(**node) > 0) {
-            self.crashes(world, node, step);
+            if node == self.manager { self.manager_crashes(world, step) } else { self.crashes(world, node, step) }
         }
         if crashed.contains(&self.manager) && !world.confirmed(self.manager).log.open.is_empty() {
             step.key("The manager crashes. The unfinished transactions in its log wait for its return.");
@@ -289,6 +358,9 @@ impl Narrator<Msg> for Reservations {
                 && let Some(transaction) = self.board.get_mut(*deal)
             {
                 transaction.answer(matches!(answer, Answer::Confirmed(_)), step);
+                if matches!(answer, Answer::Cancelled(_)) && transaction.status == Some(lost_cell()) {
+                    abandon(transaction, step);
+                }
             }
         }
         let cells = |_: &_, _, item, balance| balance_cells(item, balance);

@@ -139,8 +139,11 @@ impl Request {
             Op::Get { key } => format!("{client}: get {key}"),
             Op::Change(Command::Put { key, value }) => format!("{client}: put {key} = {value}"),
             Op::Change(Command::Delete { key }) => format!("{client}: delete {key}"),
-            Op::Change(Command::CompareAndSet { key, value, .. }) => {
-                format!("{client}: compare-and-set {key} = {value}")
+            Op::Change(Command::CompareAndSet { key, expected: Some(expected), value }) => {
+                format!("{client}: set {key} = {value} if it is {expected}")
+            }
+            Op::Change(Command::CompareAndSet { key, expected: None, value }) => {
+                format!("{client}: set {key} = {value} if it has no value")
             }
             Op::Admin(_) => format!("{client}: admin request"),
         };

@@ -1,5 +1,6 @@
 //! Who leads each partition, who is in sync, and how far the replicas are.
 
+use crate::keyspace::narrator::has_drifted;
 use crate::log::Config;
 use crate::log::broker::Broker;
 use crate::log::protocol::disk::Change;
@@ -51,7 +52,7 @@ impl Brokers {
                 let Change::Metadata(next) = change else { continue };
                 // A controller that has lost its disk begins anew, which is no decision.
                 if next.version > self.metadata.version {
-                    self.follow_controller(config, next, step);
+                    self.follow_controller(config, world, next, step);
                 }
                 self.metadata = next.clone();
                 has_changed = true;
@@ -105,12 +106,13 @@ impl Brokers {
         });
     }
 
-    fn follow_controller(&self, config: &Config, next: &Metadata, step: &mut Step) {
+    fn follow_controller(&self, config: &Config, world: &World<Msg>, next: &Metadata, step: &mut Step) {
         for broker in (self.metadata.live - next.live).iter().map(NodeId) {
             let timeout = config.session_timeout;
-            step.key(format!(
-                "The controller has had no heartbeat from {broker} for {timeout}, and takes it for dead."
-            ));
+            step.key(match has_drifted(world, config.controller()) {
+                true => format!("The controller has had no heartbeat from {broker} for {timeout} by its own clock, and takes it for dead."),
+                false => format!("The controller has had no heartbeat from {broker} for {timeout}, and takes it for dead."),
+            });
         }
         for (partition, (old, new)) in (0..).zip(self.metadata.partitions.iter().zip(&next.partitions)) {
             // The other partitions would mostly repeat the same story.

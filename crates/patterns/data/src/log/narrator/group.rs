@@ -1,5 +1,6 @@
 //! Which consumer reads which partition, and from where.
 
+use crate::keyspace::narrator::has_drifted;
 use crate::log::broker::Broker;
 use crate::log::consumer::Consumer;
 use crate::log::protocol::set::Set;
@@ -33,11 +34,12 @@ impl Group {
             && exchange.has_counted(EXPIRED)
         {
             let timeout = config.group_session_timeout;
-            step.key(format!(
-                "The coordinator has not heard from {consumer} for {timeout}, and removes it from the group."
-            ));
+            step.key(match has_drifted(world, config.coordinator()) {
+                true => format!("The coordinator has not heard from {consumer} for {timeout} by its own clock, and removes it from the group."),
+                false => format!("The coordinator has not heard from {consumer} for {timeout}, and removes it from the group."),
+            });
         }
-        self.follow_poll(world, step);
+        self.follow_broker(world, step);
         for &node in world.changed() {
             let Some(consumer) = world.actor::<Consumer>(node) else { continue };
             self.follow_member(world, node, consumer, step);
@@ -47,16 +49,39 @@ impl Group {
         }
     }
 
-    /// Tells of a consumer that has read further than the latest leader's log goes.
-    fn follow_poll(&mut self, world: &World<Msg>, step: &mut Step) {
+    fn follow_broker(&mut self, world: &World<Msg>, step: &mut Step) {
         let Some((node, exchange)) = finished_exchange(world) else { return };
-        let Input::Message { from: consumer, message: Msg::Poll { partition, from } } = exchange.input else { return };
+        match exchange.input {
+            Input::Message { from: consumer, message: Msg::Poll { partition, from } } => {
+                self.check_offset(world, node, consumer, (partition, from), step);
+            }
+            // By the time of the next poll, new records may have filled the gap.
+            Input::Message { message: Msg::Metadata(_), .. } => {
+                for (consumer, state) in world.running::<Consumer>() {
+                    for position in state.offsets(state.owned) {
+                        self.check_offset(world, node, consumer, position, step);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Tells of a consumer that has read further than the latest leader's log goes.
+    fn check_offset(
+        &mut self,
+        world: &World<Msg>,
+        node: NodeId,
+        consumer: NodeId,
+        (partition, from): (Partition, Offset),
+        step: &mut Step,
+    ) {
+        let state = |broker: &Broker| broker.replicas().find(|it| it.partition == partition).map(|it| it.state);
+        let Some(own) = world.actor(node).and_then(state).filter(|own| own.leader == Some(node)) else { return };
         let end = world.node(node).disk().log(partition).end().offset;
         if end >= from {
             return;
         }
-        let state = |broker: &Broker| broker.replicas().find(|it| it.partition == partition).map(|it| it.state);
-        let Some(own) = world.actor(node).and_then(state).filter(|own| own.leader == Some(node)) else { return };
         let is_latest = world.running().filter_map(|(_, broker)| state(broker)).all(|other| other.epoch <= own.epoch);
         if is_latest && self.beyond.insert((partition, from)) {
             step.harm(format!(

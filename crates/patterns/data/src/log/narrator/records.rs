@@ -26,6 +26,8 @@ pub(super) struct Records {
     reported: OrderedSet<Record>,
     missing: OrderedSet<Record>,
     duplicated: OrderedSet<Record>,
+    /// How often the controller had lost confirmed writes at the last step.
+    rollbacks: u32,
     once: Once,
 }
 
@@ -41,6 +43,10 @@ impl Records {
     }
 
     pub(super) fn step(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
+        // A controller that has lost its disk counts the epochs from the beginning again.
+        if std::mem::replace(&mut self.rollbacks, world.rollbacks(config.controller())) < self.rollbacks {
+            self.logs.values_mut().for_each(|(epoch, _)| *epoch = Epoch::default());
+        }
         for &node in world.changed() {
             let replicas = world.actor::<Broker>(node).into_iter().flat_map(Broker::replicas);
             for replica in replicas.filter(|replica| replica.state.leader == Some(node)) {
@@ -65,7 +71,8 @@ impl Records {
             return;
         }
         let mut dropped = Vec::new();
-        if std::mem::replace(epoch, replica.state.epoch) < replica.state.epoch {
+        let has_lost_records = world.is_up(node) && world.rollbacks(node) > 0 && own.len() < log.len();
+        if std::mem::replace(epoch, replica.state.epoch) < replica.state.epoch || has_lost_records {
             dropped = log.split_off(log.iter().zip(own).take_while(|(old, new)| old == new).count());
         }
         let added = own.get(log.len()..).unwrap_or_default();
@@ -85,7 +92,7 @@ impl Records {
         }
         if self.duplicated.len() > duplicated {
             step.harm(format!(
-                "Partition {partition} now has a batch twice: the leader mistook a second copy for a new one."
+                "Partition {partition} now has a batch more than once: the leader mistook a copy for a new batch."
             ));
         }
 

@@ -1,6 +1,7 @@
 //! Why a transaction ends, and which producers are fenced.
 
 use super::records::{Records, TITLE};
+use crate::keyspace::narrator::has_drifted;
 use crate::log::protocol::disk::{Phase, Transaction};
 use crate::log::protocol::{self, Msg, Timer};
 use crate::log::{Config, Op};
@@ -31,7 +32,7 @@ impl Transactions {
         let Some((_, exchange)) = finished_exchange(world).filter(|(node, _)| *node == coordinator) else { return };
         for (id, new) in states {
             if let Some(old) = before.get(id) {
-                self.tell(records, &exchange.input, old, new, step);
+                self.tell(records, &exchange.input, has_drifted(world, coordinator), old, new, step);
             }
         }
         for (producer, message) in exchange.sent() {
@@ -43,7 +44,15 @@ impl Transactions {
         }
     }
 
-    fn tell(&mut self, records: &Records, input: &Input<Msg>, old: &Transaction, new: &Transaction, step: &mut Step) {
+    fn tell(
+        &mut self,
+        records: &Records,
+        input: &Input<Msg>,
+        is_clock_wrong: bool,
+        old: &Transaction,
+        new: &Transaction,
+        step: &mut Step,
+    ) {
         let producer = old.owner;
         if new.owner != producer {
             step.key(format!("{} takes over the transactional id of {producer}.", new.owner));
@@ -52,6 +61,9 @@ impl Transactions {
             return;
         }
         match input {
+            Input::Timer(Timer::Transaction(_)) if is_clock_wrong => {
+                step.key(format!("By its own clock, the coordinator finds that the transaction of {producer} has been open for too long. It aborts it."));
+            }
             Input::Timer(Timer::Transaction(_)) => {
                 step.key(format!(
                     "The transaction of {producer} has been open for too long, so the coordinator aborts it."

@@ -82,6 +82,10 @@ impl Writes {
         match self.ends.insert(node, end) {
             Some(before) if before == end => {}
             Some(before) => self.must_recount |= before.term != end.term || log.after(before).is_none(),
+            None if world.rollbacks(node) > 0 => {
+                step.key(format!("{node} restarts with what is left on its disk, which has lost confirmed writes."));
+                self.must_recount = true;
+            }
             None if store.is_lossy() && world.incarnation(node) > 0 => {
                 step.key(format!("{node} restarts with only the data that it had saved to its disk."));
                 self.must_recount = true;

@@ -107,6 +107,9 @@ impl Lists {
                 Change::Remove { .. } if fate == Fate::Runs && world.actor(address).is_some_and(wants_calls) => {
                     victims.push(address)
                 }
+                Change::Remove { .. } if world.local_clock(node).as_nanos() != world.now().as_nanos() => {
+                    step.key(format!("By its own clock, {node} finds that the lease of {address} has run out. It removes it from the list."));
+                }
                 Change::Remove { .. } if is_dead => {
                     step.key(format!(
                         "The lease of the dead instance at {address} has run out, so {node} removes it from the list."

@@ -81,6 +81,9 @@ impl Links {
             }
             _ if is_connected => step.key(format!("The {node} is connected to the broker again.")),
             Input::Start => step.key(format!("The {node} restarts, and is offline until it has a new connection.")),
+            Input::Timer(_) if world.steady_clock(node).as_nanos() != world.now().as_nanos() => step.key(format!(
+                "By its own clock, the {node} has heard nothing from the broker for too long. It is offline."
+            )),
             Input::Timer(_) => {
                 step.key(format!("The {node} has heard nothing from the broker for too long, and is offline."))
             }

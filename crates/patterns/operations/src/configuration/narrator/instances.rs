@@ -147,13 +147,14 @@ impl Instances {
 
     fn show_revision(&self, version: Option<Version>, step: &mut Step) {
         let mut cells = Vec::new();
+        let mut down = Vec::new();
         let groups = self.groups.range((version, Health::Works)..=(version, Health::Down));
         for ((_, health), group) in groups.filter(|(_, group)| !group.is_empty()) {
             let who = match group.len() {
                 ..=MOST_NAMES => group.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
                 size => size.to_string(),
             };
-            cells.push(match health {
+            let cell = match health {
                 Health::Works => Cell::new(format!("working: {who}"), Ink::Done),
                 Health::KeepsOld => Cell::new(format!("cannot read the next one: {who}"), Ink::Pending),
                 Health::Mixed => Cell::new(format!("mixed with old values: {who}"), Ink::Wrong),
@@ -162,9 +163,13 @@ impl Instances {
                 Health::Blank => Cell::new(format!("out of service: {who}"), Ink::Wrong),
                 Health::Starting => Cell::new(format!("starting: {who}"), Ink::Quiet),
                 Health::Down => Cell::new(format!("down: {who}"), Ink::Quiet),
-            });
+            };
+            if *health == Health::Down { down.push(cell) } else { cells.push(cell) }
         }
         step.show(INSTANCES, &version.map_or_else(|| "no settings".to_owned(), name), cells);
+        if version.is_none() {
+            step.show(INSTANCES, "not running", down);
+        }
     }
 
     fn show_outage(&mut self, node: NodeId, health: Health, step: &mut Step) {

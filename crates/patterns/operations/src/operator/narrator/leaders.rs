@@ -84,7 +84,12 @@ impl Leaders {
         let before = self.holder;
         self.holder = catalog.get(Key::Lease).and_then(|object| object.lease()).map(|lease| lease.holder);
         if let Some((old, new)) = before.zip(self.holder).filter(|(old, new)| old != new && !changes.is_empty()) {
-            step.key(format!("{new} has seen no renewal for a whole lease, and takes the lease from {old}."));
+            step.key(match world.steady_clock(new).as_nanos() == world.now().as_nanos() {
+                true => format!("{new} has seen no renewal for a whole lease, and takes the lease from {old}."),
+                false => format!(
+                    "By its own clock, {new} has seen no renewal for a whole lease. It takes the lease from {old}."
+                ),
+            });
         }
         !changes.is_empty() || before != self.holder
     }

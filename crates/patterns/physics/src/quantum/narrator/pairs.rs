@@ -60,10 +60,13 @@ impl Pairs {
         } else if timeouts == self.timeouts {
             step.routine(format!("{node} discards a qubit whose pair is older than the cut-off."));
         } else if self.starved.insert(node) {
-            step.key(format!(
-                "{node} hears of no entangled pair on a link for {}, and starts again.",
-                self.config.timeout
-            ));
+            let timeout = self.config.timeout;
+            step.key(match world.steady_clock(node).as_nanos() == world.now().as_nanos() {
+                true => format!("{node} hears of no entangled pair on a link for {timeout}, and starts again."),
+                false => format!(
+                    "{node} hears of no entangled pair on a link for {timeout} by its own clock, and starts again."
+                ),
+            });
         }
     }
 }

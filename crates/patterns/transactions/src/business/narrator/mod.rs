@@ -81,7 +81,7 @@ impl<S: Stage> Board<S> {
     }
 
     /// Begins a step of the run, and returns the nodes that have crashed in it.
-    pub(crate) fn advance<P: Protocol>(&mut self, world: &World<P>) -> Vec<NodeId> {
+    pub(crate) fn advance<P: Protocol>(&mut self, world: &World<P>, step: &mut Step) -> Vec<NodeId> {
         self.now = world.now();
         let mut crashed = Vec::new();
         for &node in world.changed() {
@@ -91,9 +91,9 @@ impl<S: Stage> Board<S> {
                 crashed.push(node);
                 self.exact_until = self.now + REFRESH_INTERVAL;
                 if self.rollbacks.insert(node, world.rollbacks(node)).unwrap_or(0) < world.rollbacks(node) {
-                    let booked =
-                        self.transactions.values_mut().filter(|it| it.stage(node).booking() == Booking::Booked);
-                    booked.for_each(|transaction| transaction.rolled_back = Some(node));
+                    step.key(format!("In the crash, {node} loses writes that its disk had already confirmed."));
+                    let taken = self.transactions.values_mut().filter(|it| it.stage(node).has_taken_effect());
+                    taken.for_each(|transaction| transaction.rolled_back = Some(node));
                 }
             }
         }

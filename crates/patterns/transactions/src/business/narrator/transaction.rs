@@ -11,6 +11,11 @@ pub(crate) trait Stage: Copy + Default + PartialEq {
 
     fn booking(self) -> Booking;
 
+    /// Whether it has changed the participant's durable balances, finally or not.
+    fn has_taken_effect(self) -> bool {
+        self.booking() == Booking::Booked
+    }
+
     /// Whether it keeps its transaction open although its cell is red.
     fn is_stuck(self) -> bool {
         false

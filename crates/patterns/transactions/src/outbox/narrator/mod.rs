@@ -222,7 +222,7 @@ impl Narrator<Msg> for Transfers {
     const TABLES: &[&str] = &[TRANSFERS, STORED, ACCOUNTS];
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let crashed = self.board.advance(world);
+        let crashed = self.board.advance(world, step);
         if let Some((node, exchange)) = finished_exchange(world) {
             exchange.sent().for_each(|(to, message)| self.sends(node, to, message, exchange, step));
         }

@@ -36,6 +36,10 @@ pub(super) enum Branch {
     Aborted,
     /// It has aborted a transaction that is committed.
     Lost,
+    /// A disk that was wiped, or has lied, has lost its yes vote.
+    Forgotten {
+        is_committed: bool,
+    },
 }
 
 impl Stage for Branch {
@@ -57,6 +61,7 @@ impl Stage for Branch {
             Self::Committed => (format!("{node}: committed"), Ink::Done),
             Self::Aborted => (format!("{node}: aborted"), Ink::Plain),
             Self::Lost => (format!("{node}: aborted"), Ink::Wrong),
+            Self::Forgotten { .. } => (format!("{node}: vote lost"), Ink::Wrong),
         };
         Cell::new(text, ink)
     }
@@ -64,7 +69,7 @@ impl Stage for Branch {
     fn booking(self) -> Booking {
         match self {
             Self::Committed => Booking::Booked,
-            Self::Lost => Booking::Lost,
+            Self::Lost | Self::Forgotten { is_committed: true } => Booking::Lost,
             _ => Booking::NotBooked,
         }
     }
@@ -104,6 +109,7 @@ impl Branch {
             (_, Some(State::Prepared | State::PreCommitted), _) => Self::InDoubt { since: now, is_pre_committed },
             // Late copies of messages change nothing about these.
             (Self::Alone | Self::ReadOnly | Self::LeftLocks | Self::Committed | Self::Lost, ..) => self,
+            (Self::Forgotten { is_committed: true }, ..) => self,
             (_, Some(State::Committed), _) => Self::Committing,
             (_, _, Some(work)) if work.locked < work.lines.len() => Self::Waiting,
             (_, _, Some(_)) => Self::Locked,
@@ -128,7 +134,13 @@ pub(super) fn check_atomicity(transaction: &mut Transaction<Branch>, coordinator
     for (node, branch) in transaction.stages().collect::<Vec<_>>() {
         // A participant that only reads has nothing to lose.
         let has_changes = transaction.lines(node).iter().any(|line| !line.only_looks());
-        if has_changes && matches!(branch, Branch::Aborted | Branch::VotedNo | Branch::LockRefused) {
+        if has_changes && branch == (Branch::Forgotten { is_committed: false }) {
+            transaction.set(node, Branch::Forgotten { is_committed: true });
+            transaction.harm(
+                step,
+                format!("Transaction {number} is committed, but {node} has lost it and does not carry out its part."),
+            );
+        } else if has_changes && matches!(branch, Branch::Aborted | Branch::VotedNo | Branch::LockRefused) {
             transaction.set(node, Branch::Lost);
             transaction.harm(
                 step,

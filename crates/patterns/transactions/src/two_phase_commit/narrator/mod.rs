@@ -88,7 +88,7 @@ impl Votes {
         }
     }
 
-    fn coordinator_crashes(&mut self, node: NodeId, step: &mut Step) {
+    fn coordinator_crashes(&mut self, world: &World<Msg>, node: NodeId, step: &mut Step) {
         for deal in self.board.open() {
             let is_own = self.coordinator_of(Txn(deal.0)) == node;
             let Some(transaction) = self.board.get_mut(deal) else { continue };
@@ -98,6 +98,12 @@ impl Votes {
                 let number = transaction.number;
                 transaction
                     .key(step, format!("{node} crashes before it has logged a decision on transaction {number}."));
+            } else if is_own
+                && transaction.outcome == Some(true)
+                && world.rollbacks(node) > 0
+                && transaction.find(Branch::is_in_doubt).is_some()
+            {
+                transaction.status = Some(Cell::new(format!("{node}: commit, which it may have lost"), Ink::Plain));
             }
         }
     }
@@ -180,7 +186,7 @@ impl Narrator<Msg> for Votes {
     const TABLES: &[&str] = &[TRANSACTIONS, ACCOUNTS];
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
-        let crashed = self.board.advance(world);
+        let crashed = self.board.advance(world, step);
         if let Some((node, exchange)) = finished_exchange(world) {
             match world.actor::<Coordinator>(node) {
                 Some(coordinator) => self.coordinator_acts(node, coordinator, exchange, step),
@@ -192,7 +198,7 @@ impl Narrator<Msg> for Votes {
         }
         for node in crashed {
             match world.actor::<Coordinator>(node) {
-                Some(_) => self.coordinator_crashes(node, step),
+                Some(_) => self.coordinator_crashes(world, node, step),
                 None => self.participant_crashes(world, node, step),
             }
         }

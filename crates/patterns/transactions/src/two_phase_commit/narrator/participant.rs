@@ -108,6 +108,11 @@ impl Votes {
             let is_logged = world.confirmed(node).branches.contains(txn);
             if before == Branch::Committing && is_logged {
                 transaction.set(node, Branch::InDoubt { since: world.now(), is_pre_committed: false });
+            } else if !is_logged && world.rollbacks(node) > 0 && (before.is_in_doubt() || before == Branch::Committing)
+            {
+                transaction.set(node, Branch::Forgotten { is_committed: false });
+                transaction.key(step, format!("{node} has lost its yes vote on transaction {number} in the crash."));
+                check_atomicity(transaction, coordinator, step);
             } else if !is_logged
                 && (before.is_in_doubt() || matches!(before, Branch::Waiting | Branch::Locked | Branch::Committing))
             {
