@@ -346,7 +346,7 @@ fn a_story_that_does_not_fit_its_run_is_a_warning_at_its_line() {
     let place = Place::new();
     place.write(
         "s.toml",
-        &format!("{HEAD}[[story.step]]\nsay = \"A\"\n\n[[story.step]]\nsay = \"B\"\nfault = \"begins\"\n"),
+        format!("{HEAD}[[story.step]]\nsay = \"A\"\n\n[[story.step]]\nsay = \"B\"\nfault = \"begins\"\n"),
     );
     let ran = place.run(&["run", "s.toml"]).exits(code::PASSED);
     assert!(ran.err.contains("s.toml:7: the story is not told, because of its step 2"), "{}", ran.err);

@@ -16,6 +16,7 @@ use super::reading::diagnostic::{Problem, ScenarioError};
 use super::running::checking::{CheckError, CheckReport};
 use super::running::cutoff::Cutoff;
 use super::running::run::{RunOptions, RunReport};
+use super::running::story::Story;
 use super::running::weak::WeakSetting;
 use faultlab_check::Property;
 use faultlab_check::exhaustive::{Options, Progress};
@@ -244,7 +245,7 @@ pub trait AnyScenario: Send + Sync {
     }
     /// Its `[story]` in a run with a trace. The captions are about the scenario's own seed, so other runs have none.
     #[doc(hidden)]
-    fn story_in(&self, _report: &RunReport) -> Option<crate::Story> {
+    fn story_in(&self, _report: &RunReport) -> Option<Story> {
         None
     }
     /// The names of the variants in its file, in their order.

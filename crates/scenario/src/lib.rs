@@ -60,7 +60,7 @@ pub use pattern::gauge::{Gauge, GaugeReport};
 pub use pattern::headline::{Headline, Reading};
 pub use pattern::narrator::Narrator;
 #[doc(hidden)]
-pub use pattern::narrator::finished_exchange;
+pub use pattern::narrator::{finished_exchange, has_drifted, has_wrong_clock};
 pub use pattern::notation::read_debug;
 pub use pattern::observer::Observer;
 pub use pattern::pace::Pace;

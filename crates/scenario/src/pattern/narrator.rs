@@ -37,6 +37,16 @@ pub fn finished_exchange<P: Protocol>(world: &World<P>) -> Option<(NodeId, &Exch
     world.last_exchange().filter(|(node, _)| world.is_up(*node))
 }
 
+/// Whether a node's timers have run too fast or too slowly, so that a time that it has waited is not the real one.
+pub fn has_drifted<P: Protocol>(world: &World<P>, node: NodeId) -> bool {
+    world.steady_clock(node).as_nanos() != world.now().as_nanos()
+}
+
+/// Whether a node's time of day is wrong, by a drift or a jump.
+pub fn has_wrong_clock<P: Protocol>(world: &World<P>, node: NodeId) -> bool {
+    world.local_clock(node).as_nanos() != world.now().as_nanos()
+}
+
 struct Narrated<P: Protocol, N> {
     narrator: N,
     narration: Narration,

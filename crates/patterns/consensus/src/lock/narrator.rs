@@ -8,7 +8,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
 const SERVICE: &str = "The lock";
 const CLIENTS: &str = "What the clients believe";
@@ -68,9 +68,9 @@ impl Holders {
             }
             (None, Some((client, token))) => step.routine(format!("{client} gets the lock, with token {token}.")),
             (Some((client, _)), None) if exchange.input == Input::Timer(Timer::Expire) => {
-                step.key(match world.steady_clock(LOCK).as_nanos() == world.now().as_nanos() {
-                    true => format!("The lease of {client} runs out, so the lock service takes the lock back."),
-                    false => format!("By its own clock, the lock service finds that the lease of {client} has run out. It takes the lock back."),
+                step.key(match has_drifted(world, LOCK) {
+                    false => format!("The lease of {client} runs out, so the lock service takes the lock back."),
+                    true => format!("By its own clock, the lock service finds that the lease of {client} has run out. It takes the lock back."),
                 });
             }
             (Some((client, _)), None) => match exchange.input {

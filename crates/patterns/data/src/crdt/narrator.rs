@@ -14,7 +14,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_wrong_clock};
 
 const VALUES: &str = "What each replica would answer";
 const MOST_ROWS: usize = 7;
@@ -175,7 +175,7 @@ impl Values {
 
     /// With a wrong clock, a replica can have every acknowledged update and still keep an older value.
     fn count_overruled(&mut self, world: &World<Msg>, step: &mut Step) {
-        if self.config.replicas().all(|node| world.local_clock(node).as_nanos() == world.now().as_nanos()) {
+        if self.config.replicas().all(|node| !has_wrong_clock(world, node)) {
             return;
         }
         let documents = world.running::<Replica>().map(|(_, replica)| &replica.document);

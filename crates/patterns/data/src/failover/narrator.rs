@@ -2,7 +2,6 @@
 
 use super::message::{Disk, Msg};
 use super::{CANDIDACIES, Config, server};
-use crate::keyspace::narrator::has_drifted;
 use crate::keyspace::{Key, Value};
 use crate::once::Once;
 use crate::replication::log::{Contents, Term};
@@ -15,7 +14,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
 impl Store<Msg> for Config {
     fn groups(&self) -> Vec<Vec<NodeId>> {

@@ -18,11 +18,6 @@ pub(crate) fn after_arrivals<P: Protocol>(world: &World<P>) -> Time {
     world.now() + Span::from_millis(50) + world.slowest_ever().times(2)
 }
 
-/// Whether the timers of a node run, or have run, too fast or too slowly.
-pub(crate) fn has_drifted<P: Protocol>(world: &World<P>, node: NodeId) -> bool {
-    world.steady_clock(node).as_nanos() != world.now().as_nanos()
-}
-
 /// An operation that has succeeded.
 pub(crate) struct Success {
     pub(crate) client: NodeId,

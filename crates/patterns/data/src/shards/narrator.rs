@@ -6,7 +6,6 @@ use super::map::{Layout, Map, Migration, slot};
 use super::message::Msg;
 use super::server::Server;
 use super::{Config, KEYS_MIGRATED, properties};
-use crate::keyspace::narrator::has_drifted;
 use crate::keyspace::{Key, Value};
 use crate::once::Once;
 use crate::replication::log::Term;
@@ -18,7 +17,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
 impl Store<Msg> for Config {
     fn groups(&self) -> Vec<Vec<NodeId>> {

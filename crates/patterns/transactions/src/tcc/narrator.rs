@@ -12,7 +12,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_wrong_clock};
 
 const TRANSACTIONS: &str = "Transactions and their reservations";
 
@@ -222,10 +222,6 @@ impl Reservations {
             }
         }
     }
-}
-
-fn has_wrong_clock(world: &World<Msg>, node: NodeId) -> bool {
-    world.local_clock(node).as_nanos() != world.now().as_nanos()
 }
 
 fn carry_out(

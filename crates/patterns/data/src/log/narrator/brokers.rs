@@ -1,6 +1,5 @@
 //! Who leads each partition, who is in sync, and how far the replicas are.
 
-use crate::keyspace::narrator::has_drifted;
 use crate::log::Config;
 use crate::log::broker::Broker;
 use crate::log::protocol::disk::Change;
@@ -11,7 +10,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::finished_exchange;
+use faultlab_scenario::{finished_exchange, has_drifted};
 use std::sync::Arc;
 
 pub(super) const TITLE: &str = "The replicas, and the offsets at which their logs end";

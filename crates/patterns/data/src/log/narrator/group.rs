@@ -1,6 +1,5 @@
 //! Which consumer reads which partition, and from where.
 
-use crate::keyspace::narrator::has_drifted;
 use crate::log::broker::Broker;
 use crate::log::consumer::Consumer;
 use crate::log::protocol::set::Set;
@@ -11,7 +10,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::finished_exchange;
+use faultlab_scenario::{finished_exchange, has_drifted};
 
 pub(super) const TITLE: &str = "The consumers, and the offsets that they have reached";
 const MOST_ROWS: u32 = 4;

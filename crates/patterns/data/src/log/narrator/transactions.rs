@@ -1,7 +1,6 @@
 //! Why a transaction ends, and which producers are fenced.
 
 use super::records::{Records, TITLE};
-use crate::keyspace::narrator::has_drifted;
 use crate::log::protocol::disk::{Phase, Transaction};
 use crate::log::protocol::{self, Msg, Timer};
 use crate::log::{Config, Op};
@@ -10,7 +9,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::finished_exchange;
+use faultlab_scenario::{finished_exchange, has_drifted};
 
 #[derive(Default)]
 pub(super) struct Transactions {

@@ -15,6 +15,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::has_wrong_clock;
 
 /// How many registries, records and clients have a row.
 const MOST_ROWS: usize = 3;
@@ -107,7 +108,7 @@ impl Lists {
                 Change::Remove { .. } if fate == Fate::Runs && world.actor(address).is_some_and(wants_calls) => {
                     victims.push(address)
                 }
-                Change::Remove { .. } if world.local_clock(node).as_nanos() != world.now().as_nanos() => {
+                Change::Remove { .. } if has_wrong_clock(world, node) => {
                     step.key(format!("By its own clock, {node} finds that the lease of {address} has run out. It removes it from the list."));
                 }
                 Change::Remove { .. } if is_dead => {

@@ -14,7 +14,7 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 use setpoints::Setpoints;
 
 /// The chart shows only the newest reading, and so no gap in the history.
@@ -81,7 +81,7 @@ impl Links {
             }
             _ if is_connected => step.key(format!("The {node} is connected to the broker again.")),
             Input::Start => step.key(format!("The {node} restarts, and is offline until it has a new connection.")),
-            Input::Timer(_) if world.steady_clock(node).as_nanos() != world.now().as_nanos() => step.key(format!(
+            Input::Timer(_) if has_drifted(world, node) => step.key(format!(
                 "By its own clock, the {node} has heard nothing from the broker for too long. It is offline."
             )),
             Input::Timer(_) => {

@@ -10,7 +10,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::finished_exchange;
+use faultlab_scenario::{finished_exchange, has_drifted};
 
 /// An operator after the last step.
 #[derive(Default)]
@@ -84,9 +84,9 @@ impl Leaders {
         let before = self.holder;
         self.holder = catalog.get(Key::Lease).and_then(|object| object.lease()).map(|lease| lease.holder);
         if let Some((old, new)) = before.zip(self.holder).filter(|(old, new)| old != new && !changes.is_empty()) {
-            step.key(match world.steady_clock(new).as_nanos() == world.now().as_nanos() {
-                true => format!("{new} has seen no renewal for a whole lease, and takes the lease from {old}."),
-                false => format!(
+            step.key(match has_drifted(world, new) {
+                false => format!("{new} has seen no renewal for a whole lease, and takes the lease from {old}."),
+                true => format!(
                     "By its own clock, {new} has seen no renewal for a whole lease. It takes the lease from {old}."
                 ),
             });

@@ -9,7 +9,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use faultlab_scenario::{Narrator, finished_exchange};
+use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
 const PAIR: &str = "The last pair that was delivered";
 
@@ -61,9 +61,9 @@ impl Pairs {
             step.routine(format!("{node} discards a qubit whose pair is older than the cut-off."));
         } else if self.starved.insert(node) {
             let timeout = self.config.timeout;
-            step.key(match world.steady_clock(node).as_nanos() == world.now().as_nanos() {
-                true => format!("{node} hears of no entangled pair on a link for {timeout}, and starts again."),
-                false => format!(
+            step.key(match has_drifted(world, node) {
+                false => format!("{node} hears of no entangled pair on a link for {timeout}, and starts again."),
+                true => format!(
                     "{node} hears of no entangled pair on a link for {timeout} by its own clock, and starts again."
                 ),
             });
