@@ -140,6 +140,16 @@ test('deleting a service keeps the fault that also strikes another', () => {
   assert.deepEqual(parse(deletePart(new System(`config.services = { b = { instances = 2 }, c = {} }\n${faults}`), 'b')).fault.map(({ crash }) => crash), [['c']]);
 });
 
+test('a new call of a service goes to its endpoints, and so reaches what they call', () => {
+  const services = 'gw = {}\napi = { endpoints = { list = { calls = ["db"] }, order = {} } }\ndb = {}';
+  const system = new System(`title = "T"\npattern = "services"\nduration = "1s"\n[config.services]\n${services}\n[workload]\nask = { gw = 1, "api/list" = 3, "api/order" = 1 }\n`);
+  const behind = disconnect(new System(connect(system, 'gw', 'api')), '*', 'api');
+  assert.deepEqual(plain(parse(behind)).config.services.gw.calls, [{ one_of: { 'api/list': 3, 'api/order': 1 } }]);
+  assert.ok(JSON.parse(command('run', behind, '--json')).services.find(({ name }) => name === 'db').requests > 0);
+  assert.deepEqual(plain(parse(connect(new System(disconnect(system, '*', 'api')), '*', 'api'))).workload.ask, { gw: 1, 'api/list': 1, 'api/order': 1 });
+  assert.deepEqual([...new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).reached()], ['*', 'gw', 'api']);
+});
+
 let browser;
 let server;
 after(async () => {
@@ -172,8 +182,7 @@ async function assertRankedAsByCommand(page) {
   await page.waitForFunction(() => window.architecture.analysis.ranked);
   const printed = command('impact', await textOf(page), '--cures', '0', '--verbose');
   const rows = printed.matchAll(/^(\S+ \(.*?\))((?: +~?[\d.]+%?){4}).*((?:\n {2}requests to .*)*)/gm);
-  // The command prints 0 for an endpoint that does not stand out, where the page leaves the cell empty.
-  const expected = Array.from(rows, ([, label, cells, parts]) => [label, ...cells.trim().split(/ +/), ...parts.match(/~?[\d.]+%/g) ?? []]);
+  const expected = Array.from(rows, ([, label, cells, parts]) => [label, ...cells.trim().split(/ +/), ...parts.match(/(?<= )~?[\d.]+%?(?=\s|$)/g) ?? []]);
   const shown = await page.locator('.rows summary.cells').evaluateAll((rows) => rows.map((row) => [
     `${row.querySelector('b').textContent} (${row.querySelector('small').textContent})`, ...[...row.querySelectorAll('[data-level]')].map((cell) => cell.lastChild.textContent),
   ]));

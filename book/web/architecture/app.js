@@ -210,8 +210,12 @@ export class Architecture {
 
   /** @param {string} from @param {string} [to] Without it, a new service is called. */
   connect(from, to) {
+    const consumer = this.system?.get('config', 'queues', from, 'consumer');
     if (to) this.edit((system) => connect(system, from, to), { from, to });
     else this.#add(from);
+    if (consumer && consumer !== this.system?.get('config', 'queues', from, 'consumer')) {
+      this.notices.show('doubt', t`A queue has one consumer, so ${consumer} no longer gets the messages of ${from}.`, [t`Undo`, () => this.editor.undo()]);
+    }
   }
 
   /** @param {string} [caller] */

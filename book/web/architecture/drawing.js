@@ -169,12 +169,14 @@ export class Drawing {
     const rate = system.get('workload', 'curve') ? '' : system.get('workload', 'pace', 'rate') ?? '';
     const plain = isIdle ? t`gets no requests` : { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
     const chip = (/** @type {string} */ text, /** @type {Loss} */ cost) => {
-      const part = leadingPart(cost)?.name;
+      // A box has no room for the name of the endpoint's service. Its title and its row have that.
+      const part = leadingPart(cost)?.name.replace(/^.*\//, '/');
       return html('span', { 'data-level': levelOf(cost) }, part ? t`${text} of ${part}` : text);
     };
+    const hasPart = [one, all].some((cost) => cost && leadingPart(cost));
     showOnce(box, [plain, instances, one, all, isSinglePoint], () => [
       html('b', {}, nameOf(name), ...(loss && instances > 1 ? [' ', html('small', {}, `×${instances}`)] : [])), ' ',
-      html('span', { class: 'costs' }, ...(one ? [chip(cell(one), one), ' '] : []), ...(all ? [chip(t`all ${cell(all)}`, all)] : []), loss ? '' : plain),
+      html('span', { class: hasPart ? 'costs has-part' : 'costs' }, ...(one ? [chip(cell(one), one), ' '] : []), ...(all && !(one && hasPart) ? [chip(t`all ${cell(all)}`, all)] : []), loss ? '' : plain),
       ...(isSinglePoint ? [html('i', { class: 'flag', role: 'img', 'aria-label': t`single point of failure`, title: t`single point of failure` })] : []),
       html('i', { class: 'port', title: t`Drag to connect` }),
     ]);

@@ -50,21 +50,35 @@ export function withEntries(system) {
   return keysOf(system.get('workload', 'ask')).length > 0 ? system : new System(put(system, ['workload', 'ask'], Object.fromEntries(entries)));
 }
 
+/**
+ * Where a new call of a service goes, each with its weight: where its requests go now, or else to its endpoints. Its bare name would skip those.
+ * @param {System} system @param {string} name @returns {[string, number][]}
+ */
+function targetsOf(system, name) {
+  const [own, ...endpoints] = system.routesOf(name).map(({ target }) => target);
+  const used = [own, ...endpoints].filter((route) => system.calls.some(({ target }) => target === route));
+  const usual = endpoints.length === 0 || system.get('config', 'services', name, 'calls') ? [own, ...endpoints] : endpoints;
+  const chosen = used.some((route) => route !== own) ? used : usual;
+  return chosen.map((target) => [target, Number(system.get('workload', 'ask', target)) || 1]);
+}
+
 /** @param {System} system @param {string} from @param {string} to */
 export function connect(system, from, to) {
   if (system.calls.some((call) => call.from === from && call.to === to)) return system.text;
-  if (from === USERS) return put(withEntries(system), ['workload', 'ask', to], 1);
-  if (system.parts.get(from)?.kind === 'queue') return put(system, ['config', 'queues', from, 'consumer'], to);
+  const targets = targetsOf(system, to);
+  if (from === USERS) return targets.reduce((now, [target]) => new System(put(now, ['workload', 'ask', target], 1)), withEntries(system)).text;
+  if (system.parts.get(from)?.kind === 'queue') return put(system, ['config', 'queues', from, 'consumer'], targets[0][0]);
+  const call = targets.length > 1 ? { one_of: Object.fromEntries(targets) } : targets[0][0];
   // An endpoint does not make the calls of its service, so each that gets requests needs the call.
   const routes = system.routesOf(from);
   const used = routes.filter((route) => system.calls.some(({ target }) => target === route.target));
   return (used.length > 0 ? used : routes.slice(0, 1)).reduce((now, route) => {
     const path = [...route.path, 'calls'];
     const list = now.get(...path);
-    if (!Array.isArray(list)) return new System(put(now, path, [to]));
+    if (!Array.isArray(list)) return new System(put(now, path, [call]));
     const place = [...now.placesOf(path)[0], list.length];
     const areSections = entriesOf(now.text).some((it) => it.kind === 'header' && String(it.path.slice(0, -1)) === String(place.slice(0, -1)));
-    return new System(write(now.text, place, areSections ? { to } : to));
+    return new System(write(now.text, place, areSections && typeof call === 'string' ? { to: call } : call));
   }, system).text;
 }
 

@@ -49,9 +49,11 @@ export class Form {
   #ofUsers() {
     const { system } = this;
     const pace = system.get('workload', 'pace', 'think') ? this.#text(t`Pause of a client`, ['workload', 'pace', 'think'], '') : this.#text(t`Rate`, ['workload', 'pace', 'rate'], '100/s');
+    const others = keysOf(system.get('expect')).filter((key) => !['success_rate', 'latency_p99'].includes(key)).map((key) => `${key} ${system.get('expect', key)}`);
+    const more = others.length > 0 ? [html('p', { class: 'wide' }, t`The text also asks for: ${others.join(', ')}.`)] : [];
     return [
       group(t`Load`, system.get('workload', 'curve') ? html('p', {}, t`The load follows the curve in the text.`) : pace, this.#count(t`Clients`, ['workload', 'clients'], 1)),
-      group(t`Objective`, this.#bound(t`Success rate`, 'success_rate', '>=', t`such as >= 99%`), this.#bound(t`Latency (p99)`, 'latency_p99', '<=', t`such as <= 300ms`)),
+      group(t`Objective`, this.#bound(t`Success rate`, 'success_rate', '>=', t`such as >= 99%`), this.#bound(t`Latency (p99)`, 'latency_p99', '<=', t`such as <= 300ms`), ...more),
       group(t`Defaults of all calls`, ...this.#patience(['config', 'calls'])),
       this.#callees(USERS),
     ];
@@ -69,9 +71,17 @@ export class Form {
       const hasOthers = system.calls.some((call) => call.from === USERS && call.to !== to);
       return [group(t`Weight among the users’ requests`, ...weights), group(t`All calls of the users`, ...this.#patience(['workload', 'call'])), back, ...(hasOthers ? [remover] : [])];
     }
-    const groups = calls.map(({ target, path }) => group(path[3] === 'endpoints' ? `${from}/${path[4]} → ${target}` : t`Call of ${target}`, ...this.#patience(path),
+    // A call that chooses among several endpoints of one service gets one group.
+    const distinct = calls.filter(({ path }, index) => calls.findIndex((other) => String(other.path) === String(path)) === index);
+    const groups = distinct.map(({ route, target, path }) => group(route === from ? t`Call of ${target}` : `${route} → ${target}`, ...this.#choices(path), ...this.#patience(path),
       this.#switch(t`Optional: the request goes on without it`, [...path, 'optional'], true), this.#switch(t`Circuit breaker`, [...path, 'breaker'], 5)));
     return [...groups, back, remover];
+  }
+
+  /** What else the settings of a call hold for. @param {Path} path */
+  #choices(path) {
+    const choices = keysOf(this.system.get(...path, 'one_of')).map((target) => `${target} (${this.system.get(...path, 'one_of', target)})`);
+    return choices.length > 1 ? [html('p', { class: 'wide' }, t`This call chooses by weight among ${choices.join(', ')}. Its settings hold for all of them.`)] : [];
   }
 
   /** The calls of a part, and a way to add one without a drag. @param {string} name */

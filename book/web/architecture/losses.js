@@ -25,10 +25,10 @@ export const cell = (loss) => (loss.recovers === null ? '?' : `${loss.guessed.le
 /** The endpoint or queue whose share is that of a loss, if it is not the share of all requests. @param {Loss} loss */
 export const leadingPart = (loss) => loss.parts.find(({ share_ppm }) => share_ppm === loss.share_ppm && share_ppm > loss.share_of_all_ppm);
 
-/** The loss of all requests together, or of one endpoint or queue. None if that does not stand out. @param {Loss} loss @param {string} [name] @returns {Loss | undefined} */
+/** The loss of all requests together, or of one endpoint or queue. @param {Loss} loss @param {string} [name] @returns {Loss} */
 export function lossOf(loss, name) {
-  const share = name === undefined ? loss.share_of_all_ppm : loss.parts.find((part) => part.name === name)?.share_ppm;
-  return share === undefined ? undefined : { ...loss, share_ppm: share };
+  const share = name === undefined ? loss.share_of_all_ppm : new Map(Object.entries(loss.shares_ppm)).get(name);
+  return { ...loss, share_ppm: share ?? 0 };
 }
 
 /** The limits are where `percent` begins to show 50% and 5.0%. @param {Loss} loss @returns {Level} */

@@ -72,7 +72,7 @@ export class RankingView {
     const cells = (/** @type {string | undefined} */ part) => faults.map((fault) => {
       const loss = lossOf(row.faults[fault], part);
       const name = html('span', { class: 'unseen' }, isEvent ? '' : ` ${FAULTS[fault]} `);
-      return loss ? html('span', { 'data-level': levelOf(loss), title: sentence(row, fault) }, name, cell(loss)) : html('span');
+      return html('span', { 'data-level': levelOf(loss), title: sentence(row, fault) }, name, cell(loss));
     });
     showOnce(summary, row, () => [
       html('span', { class: 'who' }, html('b', {}, isEvent ? happening(row, row.worst) : row.target), ' ', html('small', {}, isEvent ? '' : scopeOf(row)), ' ',

@@ -4,7 +4,7 @@ import { isTable, read, valueAt } from './toml.js';
 /**
  * @import { Path } from './toml.js'
  * @typedef {{ name: string, kind: 'users' | 'service' | 'queue', path: Path }} Part
- * @typedef {{ from: string, to: string, target: string, path: Path }} Call `target` may name an endpoint of `to`.
+ * @typedef {{ from: string, to: string, route: string, target: string, path: Path }} Call `route` and `target` may name endpoints of `from` and `to`.
  */
 
 /** The clients. No service can have this name. */
@@ -46,7 +46,7 @@ export class System {
     const roots = [...this.parts.values()].filter(({ name, kind, path }) => kind !== 'users' && !called.has(name) && !this.get(...path, 'load'));
     const asked = named.length > 0 ? named : roots.map(({ name }) => name);
     /** @type {Call[]} */
-    this.calls = [...asked.map((target) => ({ from: USERS, to: serviceIn(target), target, path: ['workload', 'ask', target] })), ...inner];
+    this.calls = [...asked.map((target) => ({ from: USERS, route: USERS, to: serviceIn(target), target, path: ['workload', 'ask', target] })), ...inner];
   }
 
   /** A setting as the simulator sees it. A call is always a table. @param {Path} path */
@@ -59,11 +59,11 @@ export class System {
     return this.#places.get(this.get(...path)) ?? [];
   }
 
-  /** The users, the services with a load of their own, and all that these call, directly or through others. */
+  /** The users, the services with a load of their own, and all that their requests come to. An endpoint makes only its own calls. */
   reached() {
-    const reached = new Set([...this.parts.values()].filter(({ kind, path }) => kind === 'users' || this.get(...path, 'load')).map(({ name }) => name));
-    for (const name of reached) this.calls.filter(({ from }) => from === name).forEach(({ to }) => reached.add(to));
-    return reached;
+    const targets = new Set([...this.parts.values()].filter(({ kind, path }) => kind === 'users' || this.get(...path, 'load')).map(({ name }) => name));
+    for (const target of targets) this.calls.filter(({ route }) => route === target).forEach((call) => targets.add(call.target));
+    return new Set([...targets].map(serviceIn));
   }
 
   /** A service and its endpoints: each has calls of its own. @param {string} name */
@@ -75,9 +75,9 @@ export class System {
   /** @param {Part} part @returns {Call[]} */
   #callsOf({ name, kind, path }) {
     const consumer = this.get(...path, 'consumer');
-    if (kind === 'queue' && typeof consumer === 'string') return [{ from: name, to: serviceIn(consumer), target: consumer, path }];
-    const calls = kind === 'service' ? this.routesOf(name).flatMap((route) => callsIn(this.get(...route.path, 'calls'), [...route.path, 'calls'])) : [];
-    return calls.map((call) => ({ from: name, to: serviceIn(call.target), target: call.target, path: call.path }));
+    if (kind === 'queue' && typeof consumer === 'string') return [{ from: name, route: name, to: serviceIn(consumer), target: consumer, path }];
+    return (kind === 'service' ? this.routesOf(name) : []).flatMap((route) => callsIn(this.get(...route.path, 'calls'), [...route.path, 'calls'])
+      .map((call) => ({ from: name, route: route.target, to: serviceIn(call.target), target: call.target, path: call.path })));
   }
 
   /** @param {unknown} value @param {Path} path @returns {unknown} */

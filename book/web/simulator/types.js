@@ -26,7 +26,7 @@
  * @typedef {{ text: string, services: number, notes: string[], guesses: string[], ignored: string[] }} Imported
  * @typedef {{ summary: { verdict: string, headline: string, model: string, operations: number }, text: string, page: string | null }} Judged
  *
- * @typedef {{ lost: number, share_ppm: number, share_of_all_ppm: number, parts: { name: string, queue: boolean, share_ppm: number }[],
+ * @typedef {{ lost: number, share_ppm: number, share_of_all_ppm: number, shares_ppm: Record<string, number>, parts: { name: string, queue: boolean, share_ppm: number }[],
  *   recovers: boolean | null, recovery_ns: number | null, guessed: string[] }} Loss
  *   `recovers` is null if the run reached its limit of events.
  * @typedef {{ target: string, kind: 'instance' | 'service' | 'zone' | 'machine' | 'load', instances: number | null, role: string | null,

@@ -527,3 +527,18 @@ fn the_worst_zone_and_machine_are_those_of_the_instance_with_most_weight() {
         assert!(event["faults"][event["worst"].as_str().unwrap()]["share_ppm"].as_u64() > Some(700_000), "{event}");
     }
 }
+
+#[test]
+fn a_service_that_no_request_reaches_gets_a_note() {
+    let services = "api = { endpoints.list.calls = ['db'] }\ndb = {}\nspare = { load = { rate = '1/s' } }";
+    let place = system(&format!("workload = {{ pace.rate = '20/s', ask.api = 1 }}\n[config.services]\n{services}"));
+    let result = place.run(&["impact", "s.toml", "--json", "--no-files", "--cures", "0", "--for", "1s"]).out;
+    assert!(result.contains("No request reaches db without"), "{result}");
+}
+
+#[test]
+fn a_service_with_the_name_of_an_instance_is_refused() {
+    let place = system("[config.services]\nsearch = { instances = 2 }\nsearch-1 = {}");
+    let ran = place.run(&["impact", "s.toml", "--no-files"]).exits(code::BAD_INPUT);
+    assert!(ran.err.contains("`search-1` is a service, and also an instance of `search`"), "{}", ran.err);
+}

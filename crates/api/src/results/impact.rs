@@ -2,7 +2,7 @@
 
 use faultlab_core::engine::{Share, Span};
 use faultlab_ops::impact::{Comparison, Difference, Fault, Harm, Loss, Part, Ranking, Row, Target, Tried};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use std::path::Path;
 
 /// The ranking. If its scenarios lie in a folder, each row names its file there.
@@ -94,7 +94,7 @@ fn row(row: &Row, folder: Option<&Path>) -> Value {
         "assumed": row.target.assumed,
         "scenario": folder.map(|folder| folder.join(&row.target.file).display().to_string()),
         "worst": row.worst().0.name(),
-        "faults": row.faults().map(fault).collect::<serde_json::Map<_, _>>(),
+        "faults": row.faults().map(fault).collect::<Map<_, _>>(),
         "cures": row.cures.iter().map(cure).collect::<Vec<_>>(),
     })
 }
@@ -107,6 +107,7 @@ fn numbers(loss: &Loss) -> Value {
         "share_ppm": loss.share().as_ppm(),
         "share_of_all_ppm": loss.of_all.as_ppm(),
         "parts": loss.parts.iter().filter(|part| part.stands_out).map(part).collect::<Vec<_>>(),
+        "shares_ppm": Map::from_iter(loss.parts.iter().map(|part| (part.name.clone(), part.share.as_ppm().into()))),
         "recovers": loss.is_complete.then_some(loss.recovery.is_some()),
         "recovery_ns": loss.recovery.filter(|_| loss.is_complete).map(Span::as_nanos),
         "latency_p99_ns": loss.p99.map(Span::as_nanos),

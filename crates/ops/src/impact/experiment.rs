@@ -210,6 +210,7 @@ impl Experiment {
 
     /// Refuses a system that fails by itself: no failure could be told from that.
     pub(super) fn check_health(&self) -> Result<()> {
+        self.check_names()?;
         let (file, stats) = (&self.subject.name, &self.healthy.stats);
         let total = self.standards.total(outcomes(&self.healthy));
         if total.all == 0 && stats.invoked > 0 {
@@ -225,6 +226,21 @@ impl Experiment {
             _ => return self.watched_baseline().map(drop),
         };
         Err(self.unhealthy(&message))
+    }
+
+    /// Refuses a service that has the name of another's instance: a fault that is aimed at one would strike the other.
+    fn check_names(&self) -> Result<()> {
+        for (name, _) in self.subject.services() {
+            let Some((other, Ok(number))) = name.rsplit_once('-').map(|(other, end)| (other, end.parse())) else {
+                continue;
+            };
+            if self.subject.instances(other).is_some_and(|count| count > 1 && (1..=count).contains(&number)) {
+                let message =
+                    format!("{}: `{name}` is a service, and also an instance of `{other}`", self.subject.name);
+                return Err(Error::input(message, "give the service another name"));
+            }
+        }
+        Ok(())
     }
 
     /// Whether it breaks down by itself in a run of up to this length, or of the longest that a backlog is watched. A system at its

@@ -42,6 +42,14 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
         "Few requests go to {}, so its shares are rough and a failure there may not show. A longer --for gives more.";
     note(experiment.rarely_asked(FEWEST).map(str::to_owned).collect(), text);
 
+    let is_idle = |name: &&str| {
+        let service = experiment.healthy.graph().and_then(|graph| graph.service(name));
+        service.is_some_and(|service| service.total.requests == 0) && !experiment.subject.says(name, "load")
+    };
+    let idle = experiment.subject.services().map(|(name, _)| name).filter(is_idle);
+    let text = "No request reaches {} without a fault, so the ranking says little about it. Check `ask`, and whether calls name the right endpoints.";
+    note(idle.map(str::to_owned).collect(), text);
+
     let is_coarse = ranking.resolution >= Share::from_ppm(10_000);
     let text = "Some requests fail or are late even without a fault. A loss below about {} cannot be told from those, and shows as 0.";
     note(Vec::from_iter(is_coarse.then(|| format!("{}%", ranking.resolution.as_ppm().div_ceil(10_000)))), text);

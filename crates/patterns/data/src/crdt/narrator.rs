@@ -36,7 +36,7 @@ pub(super) struct Values {
     replies: OrderedMap<NodeId, Dot>,
     /// The number of each client's last request that was applied, and its update.
     applied: OrderedMap<NodeId, (u64, Dot)>,
-    /// The additions of each item to a set, each with the first removal that has seen it. Only a planted bug needs them.
+    /// The additions of each item to a set, each with the first removal that has seen it.
     additions: OrderedMap<Key, Vec<(Dot, Option<Dot>)>>,
     acknowledged: Vec<Dot>,
     lost: usize,
@@ -108,9 +108,7 @@ impl Values {
                     step.routine(format!("{node} applies an update of {from}, without asking the other replicas."));
                 }
                 self.on_update(world, node, dot, step);
-                if self.config.bug.is_some() {
-                    self.note_set_update(replica, op, dot);
-                }
+                self.note_set_update(replica, op, dot);
             }
             Input::Message { from, .. } if gained > 1 && self.parted.is_some() => {
                 step.key(format!("{node} gets {gained} updates from {from}, and merges them into its own value."));
