@@ -95,6 +95,15 @@ test('a story that does not fit its run is not told, and the page names the step
   await page.getByText('the moment of step 6 never comes').waitFor();
 });
 
+test('the player says that a crash wipes a disk, and that the tables may then miss harm', async (t) => {
+  const text = textOf(LOCK).replace('[expect]', '[[fault]]\nat = "300ms"\nfor = "50ms"\ncrash = "storage"\nwipe = true\n[expect]').replace(/^\[story\][^]*/m, '');
+  const page = await open(t, `story.html#${await writeLink({ text, version: '', digest: '', at: 0 })}`);
+  await page.waitForFunction(() => window.view);
+  assert.equal(await page.getByText('may miss some of the harm').count(), 0);
+  await page.getByRole('button', { name: 'storage crashes. All that was on the disk is gone.' }).click();
+  await page.getByText('may miss some of the harm').waitFor();
+});
+
 /** The blocks of the pages that a run of the command writes. It makes the same as the modules, and is much quicker than unoptimised ones. */
 const blocksOf = (options, exits) => inScratchFolder((folder) => {
   faultlab(['run', ...options, '--quiet', '--out', folder], exits);

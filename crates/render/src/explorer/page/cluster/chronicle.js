@@ -1,4 +1,5 @@
 // A run as steps, with one sentence for each.
+import { wipes } from './narration.js';
 import { NONE, WHAT } from '../run/kinds.js';
 import { lowerBound, wasStopped } from '../run/messages.js';
 import { faultWords, nameOf, nodeName, seenAt, textOf, words } from '../run/words.js';
@@ -70,7 +71,8 @@ export class Chronicle {
     // "n1 crashes." adds nothing to "n1 crashes before it has voted."
     const isRepeated = texts.some((text) => text.startsWith(general.text.slice(0, -1)));
     const before = general.tone !== 'broken' && !isRepeated && (isOfTheWorld || texts.length === 0) ? [general.text] : [];
-    const all = [...before, ...texts, ...(general.tone === 'broken' ? [general.text] : [])];
+    const isWiped = run.what[begin] === WHAT.FAULT_BEGIN && wipes(this.faultAt(begin)?.text ?? '');
+    const all = [...before, ...(isWiped && before.length > 0 ? [T.cluster.says.wiped] : []), ...texts, ...(general.tone === 'broken' ? [general.text] : [])];
     return { ...general, text: all.join(' '), tone: isHarm ? 'broken' : general.tone };
   }
 

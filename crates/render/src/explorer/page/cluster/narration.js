@@ -24,6 +24,8 @@ export class Narration {
     this.showsNodes = this.tables.length > 0 && this.pattern !== 'raft';
     /** From this time on it knows nothing. */
     this.end = end;
+    /** When a disk may first have lost writes that it had confirmed. Few patterns are made for that, so their tables may miss its harm. */
+    this.unsureFrom = model.faults.find(({ text }) => wipes(text) || text.startsWith('syncs lie '))?.from ?? Infinity;
     this.isShort = events.length <= FEW_SENTENCES;
     /** The sentences by the last row of their event. A page may lack the rows of some. @type {Map<number, Told[]>} */
     this.told = new Map();
@@ -62,6 +64,11 @@ export class Narration {
     const trouble = this.troubles.get(node)?.findLast(({ since }) => since <= time);
     return trouble?.text ? this.words(trouble.text) : '';
   }
+}
+
+/** Whether a fault is a crash that wipes the disk. @param {string} fault */
+export function wipes(fault) {
+  return fault.includes(', wipe the disk');
 }
 
 /** The state of a row at a time. @param {RowState[]} states @param {number} time @returns {RowState | undefined} */

@@ -122,7 +122,7 @@ export class Ring {
       element.style.setProperty('--on-fill', inkOn(fill));
       element.querySelector('path')?.setAttribute('d', badge ? BADGES[badge] : '');
       const inbox = state.inbox > 1 ? [html('em', {}, T.cluster.waiting(state.inbox))] : [];
-      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, title === translated(target.name) && !cut ? '' : title), html('span', {}, line), ...inbox] : []));
+      element.lastElementChild?.replaceChildren(...(labelled ? [html('b', {}, title === translated(target.name) && !cut ? '' : title), html('span', {}, ...(line ? [line] : [])), ...inbox] : []));
     });
   }
 

@@ -222,6 +222,7 @@ export const T = Object.freeze({
         return lost === 0 ? sends : lost === all ? t`${sends} (lost)` : t`${sends} (${lost} lost)`;
       },
       crash: (names) => (names.length === 1 ? t`${names[0]} crashes.` : t`${nodes(names)} crash.`),
+      wiped: t`All that was on the disk is gone.`,
       splits: (sides) => (sides.length === 2 ? t`The network splits: ${nodes(sides[0])} cannot reach ${nodes(sides[1])}.` : t`The network splits into ${sides.length} parts.`),
       heals: t`The partition heals.`,
       pauses: (node) => t`${node} is paused, as by a long garbage collection.`,
@@ -234,7 +235,10 @@ export const T = Object.freeze({
       other: (node, text) => `${node} ${text}`,
     },
     noAnswers: t`no answers`,
-    tables: { ended: (time) => t`The run is too long to show its state after ${time}.` },
+    tables: {
+      ended: (time) => t`The run is too long to show its state after ${time}.`,
+      unsure: t`A disk was wiped, or has lied about its syncs. The tables may miss some of the harm that follows.`,
+    },
     logs: {
       title: t`Logs`, committed: t`committed`, open: t`not yet`, terms: t`numbers are terms`, snapshot: 'S',
       behind: (last) => (last === 0 ? t`← empty` : t`← ends at entry ${last}`),

@@ -25,14 +25,15 @@ export class TablesPicture {
 
   /** @param {import('../scene.js').Moment} moment */
   update({ time }) {
-    const { tables, end } = this.narration;
+    const { tables, end, unsureFrom } = this.narration;
     const current = (time < end ? tables : []).map(({ title, rows }) => ({ title, rows: rowsAt(rows, time) })).filter(({ rows }) => rows.length > 0);
-    const states = [time < end, ...current.flatMap(({ rows }) => rows.map(({ state }) => state))];
+    const states = [time < end, time < unsureFrom, ...current.flatMap(({ rows }) => rows.map(({ state }) => state))];
     if (states.length !== this.shown?.length || states.some((state, place) => state !== this.shown?.[place])) {
       this.shown = states;
       this.countdowns = [];
       const ended = time < end ? [] : [html('p', { class: 'cv-note' }, T.cluster.tables.ended(inSeconds(end, 1e6)))];
-      this.element.replaceChildren(...current.map(({ title, rows }) => this.table(title, rows)), ...ended);
+      const unsure = time >= unsureFrom && time < end ? [html('p', { class: 'cv-note' }, T.cluster.tables.unsure)] : [];
+      this.element.replaceChildren(...current.map(({ title, rows }) => this.table(title, rows)), ...ended, ...unsure);
     }
     for (const { bar, since, expires } of this.countdowns) {
       bar.style.scale = `${Math.max(0, Math.min(1, (expires - time) / Math.max(1, expires - since)))} 1`;
