@@ -259,3 +259,36 @@ fn a_chain_that_is_destroyed_has_no_rival_blocks() {
         fault = [{ at = '50m', for = '1m', crash = 'all', wipe = true }]";
     assert_told(scenario, &["The chain is lost from block 1 on"], &["has found one already"]);
 }
+
+#[test]
+fn a_revision_is_not_mistaken_for_a_lost_one_with_its_number() {
+    let scenario = "
+        title = 'A hard case'
+        pattern = 'configuration'
+        seed = 1
+        duration = '8s'
+        config = { instances = 2, servers = 1 }
+        fault = [{ at = '4s', for = '1s', crash = 's1', wipe = true }]
+        operation = [
+            { at = '2s', client = 'c1', ask = 'Publish(Good)' },
+            { at = '7s', client = 'c1', ask = 'Publish(Good)' },
+        ]";
+    assert_told(scenario, &["The new one has the same number", "the centre has lost: app-1, app-2"], &[]);
+}
+
+#[test]
+fn readings_that_are_lost_while_the_twin_is_paused_are_told() {
+    let scenario = "
+        title = 'A hard case'
+        pattern = 'twin'
+        seed = 1
+        duration = '7s'
+        config = { devices = 1 }
+        network = { latency = '20ms' }
+        fault = [
+            { at = '1s', for = '4s', pause = 'shadow' },
+            { at = '2s', for = '2s', partition = [['gateway'], ['broker']] },
+            { at = '3s', for = '200ms', crash = 'gateway', wipe = true },
+        ]";
+    assert_told(scenario, &["The gateway has lost data in a crash", "5 lost"], &[]);
+}

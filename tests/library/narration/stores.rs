@@ -173,3 +173,35 @@ fn a_wiped_log_loses_its_old_records_and_not_the_new_ones() {
     ];
     assert_told(&scenario("log", "5s", &lines), &["3 acknowledged records are lost"], &["the latest leader lacks"]);
 }
+
+#[test]
+fn a_wiped_outbox_takes_its_debit_with_it() {
+    let fault = "fault = [
+        { at = '0s', partition = [['bank1'], ['broker']] },
+        { at = '1s', for = '500ms', crash = 'bank1', wipe = true },
+    ]";
+    let told = ["loses its commit of transfer 1", "bank1: commit undone"];
+    assert_told(&scenario("outbox", "2s", &[BANKS, TRANSFER, fault]), &told, &["from nowhere", "on its way"]);
+}
+
+#[test]
+fn a_wiped_broker_is_told_at_its_crash() {
+    let fault = "fault = [{ at = '0s', crash = 'bank2' }, { at = '1s', for = '100ms', crash = 'broker', wipe = true }]";
+    let told = ["broker had the only stored copy", "money may be lost", "No copy of the event"];
+    assert_told(&scenario("outbox", "3s", &[BANKS, TRANSFER, fault]), &told, &["on its way"]);
+}
+
+#[test]
+fn a_decision_is_not_shown_before_it_is_on_disk() {
+    let lines = [BANKS, TRANSFER, "fault = [{ at = '290ms', stall = 'coordinator' }]"];
+    assert_told(&scenario("two_phase_commit", "1s", &lines), &["decision not on disk yet"], &["coordinator: commit"]);
+}
+
+#[test]
+fn a_wiped_primary_lacks_what_its_replicas_have() {
+    let lines = [
+        "operation = [{ at = '500ms', client = 'c1', ask = 'put k2=1' }]",
+        "fault = [{ at = '1s', for = '10ms', crash = 'n1', wipe = true }]",
+    ];
+    assert_told(&scenario("failover", "2s", &lines), &["n1 restarts with no data", "n1 lacks a write"], &[]);
+}

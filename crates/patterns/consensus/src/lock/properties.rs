@@ -248,7 +248,14 @@ impl Monitor<Msg> for Exclusion {
             findings.untested(ALONE.name, "there is only one client");
         }
         if world.confirmed(STORAGE).writes < 2 {
-            findings.untested(NOTHING_LOST.name, "fewer than two additions were written");
+            if world.rollbacks(STORAGE) > 0 {
+                findings.untested(
+                    NOTHING_LOST.name,
+                    "the storage lost writes in a crash, and fewer than two additions are left",
+                );
+            } else {
+                findings.untested(NOTHING_LOST.name, "fewer than two additions were written");
+            }
         }
         if world.actor::<LockService>(LOCK).is_some_and(|it| world.longest_fault_free() <= it.lease().times(2)) {
             findings.untested("work-ends-when-healthy", "no healthy period was longer than two leases");

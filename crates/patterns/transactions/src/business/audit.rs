@@ -105,7 +105,14 @@ impl Audit {
         let now = &self.sum;
         if now.money != self.opening.money {
             let was = self.opening.money;
-            findings.broken(MONEY, format!("the accounts hold {} in total; the initial total was {was}", now.money));
+            let held: i64 = self.parties.iter().flatten().map(|totals| totals.money).sum();
+            let text = match now.money - held {
+                0 => format!("the accounts hold {held} in total; the initial total was {was}"),
+                owed => format!(
+                    "the accounts hold {held} in total, and decided transfers have yet to add {owed}; the initial total was {was}"
+                ),
+            };
+            findings.broken(MONEY, text);
         }
         let (sold, booked) = (self.opening.pieces - now.pieces, self.opening.places - now.places);
         if sold != booked || now.till != sold * self.price {

@@ -204,7 +204,10 @@ impl Sagas {
 
 fn take(saga: &mut Transaction<Progress>, node: NodeId, position: usize, locks: bool, step: &mut Step) {
     let number = saga.number;
-    if saga.stage(node).is_taken() {
+    if locks && saga.stage(node) == Progress::Pending {
+        // A saga has only one reservation at a participant, so the balances do not change again.
+        saga.harm(step, format!("{node} takes step {position} of saga {number} a second time."));
+    } else if saga.stage(node).is_taken() {
         saga.repeat(step, format!("{node} takes step {position} of saga {number} a second time."));
     } else if saga.has_ended {
         saga.set(node, Progress::Stranded);

@@ -183,6 +183,10 @@ impl Reservations {
             let number = transaction.number;
             match log.open.get(deal) {
                 _ if transaction.status.is_none() || transaction.has_ended => {}
+                None if log.ended.get(deal).is_none() && transaction.find(|it| it != Branch::Confirmed).is_none() => {
+                    transaction.status = Some(Cell::new("lost by the manager", Ink::Plain));
+                    transaction.key(step, format!("The manager has lost its record of transaction {number}, which all participants have already confirmed."));
+                }
                 None if log.ended.get(deal).is_none() => {
                     transaction.status = Some(lost_cell());
                     transaction

@@ -112,7 +112,7 @@ impl Group {
             let processed = self.processed.entry(partition).or_default();
             if offset < *processed && !owned.contains(partition) {
                 step.key(format!(
-                    "{node} resumes partition {partition} at the committed offset {offset}. It was read up to offset {processed}, so {node} repeats that part."
+                    "{node} resumes partition {partition} at the committed offset {offset}. It was read up to offset {processed}, so {node} fetches that part again."
                 ));
             }
             *processed = offset.max(*processed);

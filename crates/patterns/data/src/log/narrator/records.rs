@@ -92,7 +92,7 @@ impl Records {
         }
         if self.duplicated.len() > duplicated {
             step.harm(format!(
-                "Partition {partition} now has a batch more than once: the leader mistook a copy for a new batch."
+                "Partition {partition} now has a batch more than once: the leader has appended a copy as a new batch."
             ));
         }
 

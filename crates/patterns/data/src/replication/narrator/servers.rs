@@ -76,6 +76,12 @@ impl Servers {
                 self.show(world, member, S::term(world.node(member).disk(), group), step);
             }
         }
+        // A pause changes no node.
+        if world.has_fault_changed() {
+            for (&node, server) in self.servers.iter() {
+                self.show(world, node, S::term(world.node(node).disk(), server.group), step);
+            }
+        }
     }
 
     fn follow_role<P: Replicated>(&mut self, world: &World<P>, node: NodeId, term: Option<Term>, step: &mut Step) {
@@ -97,7 +103,7 @@ impl Servers {
             (false, true, _) if starts => {
                 step.key(format!("{node} restarts as the primary, because it knows of no successor."));
             }
-            (false, true, _) => self.promote(node, group, before.map_or(node, |term| term.primary), step),
+            (false, true, _) => self.promote(world, node, group, before.map_or(node, |term| term.primary), step),
             (true, false, _) if !world.is_up(node) => {}
             (true, false, Some(Term { primary, .. })) => {
                 step.key(format!("{node} learns that {primary} has replaced it, and becomes a replica."));
@@ -107,10 +113,20 @@ impl Servers {
         }
     }
 
-    fn promote(&mut self, node: NodeId, group: usize, predecessor: NodeId, step: &mut Step) {
+    fn promote<P: Replicated>(
+        &mut self,
+        world: &World<P>,
+        node: NodeId,
+        group: usize,
+        predecessor: NodeId,
+        step: &mut Step,
+    ) {
         let serves = |server: &Server| server.is_primary && !server.is_stopped;
         let is_rival = |other: &&NodeId| **other != node && serves(&self.servers[*other]);
         step.key(match self.groups[group].iter().find(is_rival) {
+            Some(rival) if world.is_paused(*rival) => {
+                format!("{node} is promoted while the primary {rival} is paused.")
+            }
             Some(rival) => format!("{node} is promoted, but {rival} still acts as primary too. This is a split brain."),
             None if predecessor == node => format!("{node} is promoted, and is the primary again."),
             None => format!("{node} is promoted, and replaces {predecessor} as the primary."),
@@ -180,6 +196,9 @@ impl Servers {
             Some(term) => Cell::new(format!("replica of {}", term.primary), Ink::Plain),
             None => Cell::new("fenced", Ink::Pending),
         });
+        if world.is_up(node) && world.is_paused(node) {
+            cells.push(Cell::new("paused", Ink::Pending));
+        }
         let end = |node| P::log(world.node(node).disk()).position();
         let own = end(node);
         cells.push(Cell::new(format!("offset {}", own.offset), Ink::Plain));

@@ -83,7 +83,10 @@ impl Writes {
             Some(before) if before == end => {}
             Some(before) => self.must_recount |= before.term != end.term || log.after(before).is_none(),
             None if world.rollbacks(node) > 0 => {
-                step.key(format!("{node} restarts with what is left on its disk, which has lost confirmed writes."));
+                step.key(match end.offset {
+                    0 => format!("{node} restarts with no data, because its disk has lost confirmed writes."),
+                    _ => format!("{node} restarts with what is left on its disk, which has lost confirmed writes."),
+                });
                 self.must_recount = true;
             }
             None if store.is_lossy() && world.incarnation(node) > 0 => {
@@ -140,6 +143,16 @@ impl Writes {
         let copies: Vec<_> = members.clone().map(copy).chain([value]).collect();
         let lost = self.clients.newer_than(key, &copies);
 
+        // A primary that has lost its disk may have a shorter log than its replicas.
+        let longest = surviving(world, members, store.is_lossy());
+        let primary = longest.position().term.primary;
+        let own = P::log(world.node(primary).disk());
+        let is_behind = world.rollbacks(primary) > 0
+            && world.is_up(primary)
+            && world.node(primary).role() == "primary"
+            && own.position() < longest.position();
+        let value = if is_behind && longest.contents.value(key) == value { own.contents.value(key) } else { value };
+
         let before: Vec<_> = self.stranded.range((key, 0)..=(key, usize::MAX)).copied().collect();
         for write in &before {
             self.stranded.remove(write);
@@ -150,7 +163,6 @@ impl Writes {
             }
             self.stranded.insert((key, place));
             if !before.contains(&(key, place)) {
-                let primary = surviving(world, members.clone(), store.is_lossy()).position().term.primary;
                 *damage.stranded.entry(primary).or_default() += 1;
             }
         }

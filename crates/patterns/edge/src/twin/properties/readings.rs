@@ -6,7 +6,7 @@ use crate::twin::mqtt::Change;
 use crate::twin::{DELIVERED, DROPPED_AT_BROKER, DROPPED_AT_GATEWAY, READINGS};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::{Time, printable};
+use faultlab_core::engine::{Span, Time, printable};
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::Action;
 
@@ -25,6 +25,8 @@ const AT_MOST_ONCE: Property = Property::always(
 /// How many delays of messages, inboxes and disks it takes until the twin has stored a reading that is on its way.
 const STEPS: u64 = 4;
 
+const AUDIT_RETRY: Span = Span::from_millis(100);
+
 pub(in crate::twin) struct Readings {
     qos: u32,
     /// Stored by the gateway, and neither delivered nor evicted.
@@ -33,6 +35,8 @@ pub(in crate::twin) struct Readings {
     duplicates: u64,
     /// How many of the owed readings are certainly lost.
     missing: u64,
+    /// Whether the last audit had to allow for readings among what waited at the twin.
+    is_unsure: bool,
     broker_restarts: u32,
     /// When what the broker had sent before its crash has been stored.
     audit_at: Time,
@@ -46,6 +50,7 @@ impl Readings {
             delivered: OrderedSet::new(),
             duplicates: 0,
             missing: 0,
+            is_unsure: false,
             broker_restarts: 0,
             audit_at: Time::MAX,
         }
@@ -66,6 +71,13 @@ impl Readings {
         self.audit_at = world.now() + world.slowest_ever().times(STEPS);
     }
 
+    /// Schedules another audit if the last one has left readings in doubt.
+    pub(in crate::twin) fn retry_audit(&mut self, world: &World<Msg>) {
+        if self.is_unsure && self.audit_at == Time::MAX {
+            self.audit_at = world.now() + AUDIT_RETRY;
+        }
+    }
+
     /// Returns how many readings are owed that no node has. The broker's counter must explain them.
     fn audit(&mut self, world: &World<Msg>, findings: &mut Findings) -> u64 {
         let running = world.actor::<Broker>(BROKER).filter(|_| world.is_up(BROKER)).map(Broker::store);
@@ -77,6 +89,7 @@ impl Readings {
         let gone = self.owed.difference(&held).count() as u64;
         let missing = gone.saturating_sub(arriving).max(self.missing).min(gone);
         self.missing = missing;
+        self.is_unsure = missing < gone;
         let dropped = world.stats().note(DROPPED_AT_BROKER.name);
         if missing > dropped {
             let what = match world.rollbacks(GATEWAY) {

@@ -4,7 +4,7 @@ use super::{CENTRE, name};
 use crate::configuration::disk::Write;
 use crate::configuration::instance::Instance;
 use crate::configuration::message::{Change, FIRST, Msg};
-use crate::configuration::release::{Book, Mark, Quality, Release};
+use crate::configuration::release::{Book, Mark, Quality, Release, Version};
 use crate::configuration::{Config, WITHDRAWN};
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -27,6 +27,10 @@ pub(super) struct Centre {
 impl Centre {
     pub(super) fn has_released(&self, release: &Release) -> bool {
         self.releases.contains(release)
+    }
+
+    pub(super) fn latest(&self) -> Option<Version> {
+        self.mark.map(|(version, _)| version)
     }
 
     pub(super) fn follow(&mut self, world: &World<Msg>, config: &Config, step: &mut Step) {

@@ -5,8 +5,8 @@ use super::{DAMAGE, INSTANCES, name};
 use crate::configuration::FROM_FILE;
 use crate::configuration::disk::Write;
 use crate::configuration::instance::Instance;
-use crate::configuration::message::Msg;
-use crate::configuration::release::{Quality, Version};
+use crate::configuration::message::{FIRST, Msg};
+use crate::configuration::release::{Quality, Release, Version};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
@@ -21,6 +21,8 @@ enum Health {
     Works,
     /// It works with its last good settings, because it cannot read newer ones.
     KeepsOld,
+    /// The centre has lost its revision in a crash, and may give the number to another one.
+    Orphaned,
     /// Its settings are those of no revision.
     Mixed,
     /// It would work, but for a pause.
@@ -45,13 +47,23 @@ pub(super) struct Instances {
     bad_file: Option<Version>,
 }
 
-fn state_of(node: NodeId, instance: &Instance, world: &World<Msg>, centre: &Centre) -> State {
+fn is_lost(release: &Release, world: &World<Msg>) -> bool {
+    let latest = world.node(FIRST).disk().book.as_ref().map(|book| book.latest());
+    let version = latest.map_or(Version::FIRST, |latest| latest.version);
+    let differs = latest.is_some_and(|latest| latest.values != release.values);
+    world.rollbacks(FIRST) > 0 && (release.version > version || release.version == version && differs)
+}
+
+fn state_of(node: NodeId, instance: &Instance, old: State, world: &World<Msg>, centre: &Centre) -> State {
     let health = match instance.running() {
         _ if !world.is_up(node) => return (None, Health::Down),
         None if instance.is_blank() => Health::Blank,
         None => Health::Starting,
         Some(_) if !instance.serves() => Health::Stopped,
         Some(running) if !centre.has_released(running) => Health::Mixed,
+        Some(running) if old == (Some(running.version), Health::Orphaned) || is_lost(running, world) => {
+            Health::Orphaned
+        }
         Some(_) if !instance.is_well() => Health::KeepsOld,
         Some(_) if world.is_paused(node) => Health::Paused,
         Some(_) => Health::Works,
@@ -67,7 +79,7 @@ impl Instances {
         }
     }
 
-    pub(super) fn follow_pauses(&mut self, world: &World<Msg>, centre: &Centre, step: &mut Step) {
+    pub(super) fn follow_all(&mut self, world: &World<Msg>, centre: &Centre, step: &mut Step) {
         for node in Vec::from_iter(self.states.keys().copied()) {
             self.follow_state(node, world, centre, step);
         }
@@ -75,8 +87,9 @@ impl Instances {
 
     fn follow_state(&mut self, node: NodeId, world: &World<Msg>, centre: &Centre, step: &mut Step) {
         let Some(instance) = world.actor::<Instance>(node) else { return };
-        let new = state_of(node, instance, world, centre);
-        let old = self.states.insert(node, new).unwrap_or((None, Health::Down));
+        let old = self.states.get(&node).copied().unwrap_or((None, Health::Down));
+        let new = state_of(node, instance, old, world, centre);
+        self.states.insert(node, new);
         self.groups.entry(old).or_default().remove(&node);
         self.groups.entry(new).or_default().insert(node);
         if old == new {
@@ -86,6 +99,13 @@ impl Instances {
         self.show_revision(old.0, step);
         self.show_revision(new.0, step);
         self.show_outage(node, new.1, step);
+    }
+
+    pub(super) fn tell_reused_number(&self, latest: Option<Version>, step: &mut Step) {
+        let orphan = self.groups.get(&(latest, Health::Orphaned)).and_then(|group| group.iter().next());
+        if let Some((node, Version { revision, .. })) = orphan.zip(latest) {
+            step.harm(format!("{node} still runs the revision {revision} that the centre has lost. The new one has the same number, so {node} does not take it."));
+        }
     }
 
     fn tell_file(&mut self, node: NodeId, world: &World<Msg>, step: &mut Step) {
@@ -157,6 +177,7 @@ impl Instances {
             let cell = match health {
                 Health::Works => Cell::new(format!("working: {who}"), Ink::Done),
                 Health::KeepsOld => Cell::new(format!("cannot read the next one: {who}"), Ink::Pending),
+                Health::Orphaned => Cell::new(format!("on the one that the centre has lost: {who}"), Ink::Wrong),
                 Health::Mixed => Cell::new(format!("mixed with old values: {who}"), Ink::Wrong),
                 Health::Paused => Cell::new(format!("paused: {who}"), Ink::Pending),
                 Health::Stopped => Cell::new(format!("stopped by a bad value: {who}"), Ink::Wrong),

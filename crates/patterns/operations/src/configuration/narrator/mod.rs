@@ -9,7 +9,7 @@ use super::release::Version;
 use centre::Centre;
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
-use faultlab_scenario::drawing::Step;
+use faultlab_scenario::drawing::{Cell, Ink, Step};
 use instances::Instances;
 
 const CENTRE: &str = "The configuration centre";
@@ -26,6 +26,15 @@ impl Revisions {
     pub(super) fn new(config: &Config) -> Self {
         Self { config: config.clone(), centre: Centre::default(), instances: Instances::default() }
     }
+
+    fn follow_centre(&mut self, world: &World<Msg>, step: &mut Step) {
+        let before = self.centre.latest();
+        self.centre.follow(world, &self.config, step);
+        if world.rollbacks(FIRST) > 0 && self.centre.latest() != before {
+            self.instances.follow_all(world, &self.centre, step);
+            self.instances.tell_reused_number(self.centre.latest(), step);
+        }
+    }
 }
 
 impl Narrator<Msg> for Revisions {
@@ -34,13 +43,17 @@ impl Narrator<Msg> for Revisions {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         for node in world.changed() {
             match *node {
-                FIRST => self.centre.follow(world, &self.config, step),
+                FIRST => self.follow_centre(world, step),
                 node => self.instances.follow(node, world, &self.centre, step),
+            }
+            if node.0 < self.config.servers {
+                let down = (!world.is_up(*node)).then(|| Cell::new("down", Ink::Quiet));
+                step.show(CENTRE, &node.to_string(), Vec::from_iter(down));
             }
         }
         // A pause changes no node.
         if world.has_fault_changed() {
-            self.instances.follow_pauses(world, &self.centre, step);
+            self.instances.follow_all(world, &self.centre, step);
         }
         self.centre.look_for_straggler(world, &self.config, step);
     }

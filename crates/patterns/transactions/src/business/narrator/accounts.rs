@@ -18,6 +18,8 @@ pub(super) struct Accounts {
     surplus: Amount,
     /// Whether a step has taken effect twice, so that balances may be wrong although their total is right.
     pub(super) has_repeats: bool,
+    /// Whether some of the money in transit is probably gone.
+    pub(super) is_at_risk: bool,
     ever_overdrawn: OrderedSet<Item>,
     last_overdrawn: Option<(NodeId, Item)>,
     shown: Vec<(NodeId, Item)>,
@@ -34,6 +36,7 @@ impl Accounts {
             total: opening,
             surplus: 0,
             has_repeats: false,
+            is_at_risk: false,
             ever_overdrawn: OrderedSet::new(),
             last_overdrawn: None,
             shown: Vec::new(),
@@ -105,6 +108,7 @@ impl Accounts {
         }
         cells.push(match self.surplus {
             0 if self.has_repeats => repeated_cell(),
+            0 if self.is_at_risk && in_transit > 0 => Cell::new("money may be lost", Ink::Pending),
             0 => Cell::new("adds up", Ink::Done),
             1.. => Cell::new(format!("${} too much", self.surplus), Ink::Wrong),
             ..0 => Cell::new(format!("${} missing", -self.surplus), Ink::Wrong),

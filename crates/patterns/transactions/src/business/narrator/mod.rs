@@ -184,7 +184,9 @@ impl<S: Stage> Board<S> {
         }
         self.next_refresh = self.now + REFRESH_INTERVAL;
         self.show_transactions(step);
-        let used = self.shown.iter().filter_map(|number| self.transactions.get(number)).flat_map(Transaction::items);
+        let shown = self.shown.iter().filter_map(|number| self.transactions.get(number));
+        self.accounts.is_at_risk = shown.clone().any(|transaction| transaction.find(S::may_be_lost).is_some());
+        let used = shown.flat_map(Transaction::items);
         for (node, item) in self.accounts.choose_rows(used, self.in_transit, step) {
             let balance = ledger(node).map(|ledger| ledger.balance(item));
             let cells = balance.map_or_else(Vec::new, |balance| item_cells(self, node, item, balance));

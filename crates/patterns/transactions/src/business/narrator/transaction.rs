@@ -16,6 +16,11 @@ pub(crate) trait Stage: Copy + Default + PartialEq {
         self.booking() == Booking::Booked
     }
 
+    /// Whether the money that it waits for is probably gone, although that is not certain yet.
+    fn may_be_lost(self) -> bool {
+        false
+    }
+
     /// Whether it keeps its transaction open although its cell is red.
     fn is_stuck(self) -> bool {
         false

@@ -21,6 +21,8 @@ pub(super) enum Leg {
     Unsent,
     /// The event is on no disk, but may be in the network.
     Unstored,
+    /// A crash has destroyed the only stored copy of the event, but another may be in the network.
+    Erased,
     AtBroker,
     Credited,
     CreditedAgain,
@@ -39,6 +41,7 @@ impl Stage for Leg {
             Self::InOutbox => (format!("event for {node}: in the outbox"), Ink::Pending),
             Self::Unsent => (format!("event for {node}: only in memory"), Ink::Pending),
             Self::Unstored => (format!("event for {node}: sent, no copy kept"), Ink::Pending),
+            Self::Erased => (format!("event for {node}: on no disk since the crash"), Ink::Pending),
             Self::AtBroker => (format!("event for {node}: at the broker"), Ink::Pending),
             Self::Credited => (format!("{node}: credited"), Ink::Done),
             Self::CreditedAgain => (format!("{node}: credited more than once"), Ink::Wrong),
@@ -53,5 +56,9 @@ impl Stage for Leg {
             Self::Unpaid | Self::Lost => Booking::Lost,
             _ => Booking::NotBooked,
         }
+    }
+
+    fn may_be_lost(self) -> bool {
+        self == Self::Erased
     }
 }

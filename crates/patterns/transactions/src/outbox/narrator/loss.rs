@@ -26,12 +26,24 @@ impl Transfers {
                 transfer.decide(false, step);
                 check_payment(transfer, step);
             }
+            let is_debit_lost =
+                node == bank && paid == Leg::Debited && !world.confirmed(bank).bank.answered.contains(deal);
+            if is_debit_lost {
+                transfer.set(bank, Leg::Undone);
+                transfer.harm(
+                    step,
+                    format!("{bank} loses its commit of transfer {number} in the crash, which undoes the debit."),
+                );
+                transfer.decide(false, step);
+                check_payment(transfer, step);
+            }
             let receivers: Vec<_> = transfer.stages().skip(1).collect();
             for (place, (receiver, leg)) in (0..).zip(receivers) {
                 let id = (deal, place);
                 let is_in_outbox = world.confirmed(bank).bank.outbox.contains_key(&id);
                 let is_at_broker = world.confirmed(self.broker).queue.open.keys().any(|other| origin(*other) == id);
                 match leg {
+                    Leg::Unsent | Leg::InOutbox if is_debit_lost => transfer.set(receiver, Leg::Untouched),
                     Leg::Unsent if node == bank => {
                         transfer.set(receiver, Leg::Lost);
                         transfer.harm(step, format!(
@@ -41,7 +53,10 @@ impl Transfers {
                     // A disk that is wiped, or has lied, loses what was stored on it.
                     Leg::AtBroker if !is_at_broker && is_in_outbox => transfer.set(receiver, Leg::InOutbox),
                     Leg::AtBroker | Leg::InOutbox if !is_at_broker && !is_in_outbox => {
-                        transfer.set(receiver, Leg::Unstored);
+                        transfer.set(receiver, Leg::Erased);
+                        transfer.key_always(step, format!(
+                            "{node} had the only stored copy of the event of transfer {number}. The event is lost, unless a copy is still in the network."
+                        ));
                         self.at_risk.push_back((id, world.now()));
                     }
                     _ => {}
@@ -63,12 +78,17 @@ impl Transfers {
             }
             self.at_risk.pop_front();
             let Some(transfer) = self.board.get_mut(id.0) else { continue };
-            if let Some((receiver, Leg::Unsent | Leg::Unstored)) = receiver(transfer, id) {
+            if let Some((receiver, leg @ (Leg::Unsent | Leg::Unstored | Leg::Erased))) = receiver(transfer, id) {
                 let number = transfer.number;
                 transfer.set(receiver, Leg::Lost);
-                transfer.harm(step, format!(
-                    "The event of transfer {number} is lost on its way, and no node has a copy to send again. {receiver} never credits the money."
-                ));
+                transfer.harm(step, match leg {
+                    Leg::Erased => format!(
+                        "No copy of the event of transfer {number} has arrived since the crash, so {receiver} never credits the money."
+                    ),
+                    _ => format!(
+                        "The event of transfer {number} is lost on its way, and no node has a copy to send again. {receiver} never credits the money."
+                    ),
+                });
             }
         }
     }

@@ -73,6 +73,8 @@ impl Votes {
                 }
             }
             let Some(transaction) = self.board.get_mut(txn.deal()) else { continue };
+            // After a restart, a decision comes from the log.
+            let is_logged = exchange.input == Input::Start || transaction.status == Some(commit_cell(node));
             match active.map(|active| active.stage) {
                 Some(Stage::Local) => {
                     if let Some(only) = transaction.find(|branch| branch == Branch::Unreached) {
@@ -80,9 +82,8 @@ impl Votes {
                     }
                 }
                 None if is_abort => abort(transaction, node, matches!(exchange.input, Input::Timer(_)), step),
-                None | Some(Stage::Committing) => {
-                    transaction.status = Some(Cell::new(format!("{node}: commit"), Ink::Done));
-                }
+                Some(Stage::Committing) if !is_logged => transaction.status = Some(unlogged_cell(node)),
+                None | Some(Stage::Committing) => transaction.status = Some(commit_cell(node)),
                 Some(_) => transaction.status = Some(Cell::new(format!("{node}: no decision yet"), Ink::Pending)),
             }
         }
@@ -100,8 +101,8 @@ impl Votes {
                     .key(step, format!("{node} crashes before it has logged a decision on transaction {number}."));
             } else if is_own
                 && transaction.outcome == Some(true)
-                && world.rollbacks(node) > 0
-                && transaction.find(Branch::is_in_doubt).is_some()
+                && (transaction.status == Some(unlogged_cell(node))
+                    || world.rollbacks(node) > 0 && transaction.find(Branch::is_in_doubt).is_some())
             {
                 transaction.status = Some(Cell::new(format!("{node}: commit, which it may have lost"), Ink::Plain));
             }
@@ -115,6 +116,7 @@ impl Votes {
         let Some(transaction) = self.board.get_mut(txn.deal()) else { return };
         if node == coordinator {
             transaction.outcome = Some(true);
+            transaction.status = Some(commit_cell(node));
             let number = transaction.number;
             transaction.tell(step, format!("{node} decides to commit transaction {number}, and logs the decision."));
         } else {
@@ -141,6 +143,14 @@ fn end_alone(transaction: &mut Transaction<Branch>, node: NodeId, is_committed: 
             }
         },
     );
+}
+
+fn commit_cell(coordinator: NodeId) -> Cell {
+    Cell::new(format!("{coordinator}: commit"), Ink::Done)
+}
+
+fn unlogged_cell(coordinator: NodeId) -> Cell {
+    Cell::new(format!("{coordinator}: decision not on disk yet"), Ink::Pending)
 }
 
 fn abort_cell(coordinator: NodeId) -> Cell {
