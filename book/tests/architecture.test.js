@@ -147,7 +147,7 @@ test('a new call of a service goes to its endpoints, and so reaches what they ca
   assert.deepEqual(plain(parse(behind)).config.services.gw.calls, [{ one_of: { 'api/list': 3, 'api/order': 1 } }]);
   assert.ok(JSON.parse(command('run', behind, '--json')).services.find(({ name }) => name === 'db').requests > 0);
   assert.deepEqual(plain(parse(connect(new System(disconnect(system, '*', 'api')), '*', 'api'))).workload.ask, { gw: 1, 'api/list': 1, 'api/order': 1 });
-  assert.deepEqual([...new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).reached()], ['*', 'gw', 'api']);
+  assert.deepEqual([...new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).reached(['*'])], ['*', 'gw', 'api']);
 });
 
 let browser;
@@ -288,6 +288,21 @@ test('a system is drawn by drag and by form, follows its text, and is kept', asy
   await press(page, 'Remove this call');
   await page.reload();
   await box(page, 'typed').waitFor();
+});
+
+test('an edit in another tab replaces no work', async (t) => {
+  const page = await open(t, 'architecture.html');
+  await page.locator('#blank').click();
+  const mine = await textOf(page);
+  const other = await page.context().newPage();
+  await other.goto(server.url + linkTo(`${HEAD}[config.services]\ntheirs = {}\n`));
+  await box(other, 'theirs').waitFor();
+  await press(other, 'Add a service');
+  await page.reload();
+  await box(page, 'app').waitFor();
+  assert.equal(await textOf(page), mine);
+  for (let step = 0; step < 2; step++) await other.locator('#undo').click();
+  assert.equal(await textOf(other), mine);
 });
 
 test('an import in the playground leads here, with its guesses', async (t) => {

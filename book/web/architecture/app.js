@@ -1,4 +1,5 @@
 // The page of an architecture. The text in the editor is the only state: the drawing, the forms and the cures change it, and all else follows it.
+import { stringify } from 'smol-toml';
 import { Editor } from '../playground/editor.js';
 import { acceptFiles } from '../playground/files.js';
 import { BadLink, readLink } from '../playground/link.js';
@@ -6,7 +7,7 @@ import { Notices } from '../playground/notices.js';
 import { WORDS } from '../playground/strings.js';
 import { html, set } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
-import { recall, remember } from '../shell/storage.js';
+import { recallDraft, rememberDraft } from '../shell/storage.js';
 import { followTheme } from '../shell/theme.js';
 import { Simulator, scenarioText } from '../simulator/client.js';
 import { Analysis } from './analysis.js';
@@ -17,7 +18,7 @@ import { addService, connect, freeName, rename } from './edits.js';
 import { BLANK, EXAMPLE } from './examples.js';
 import { Form } from './forms.js';
 import { RankingView } from './ranking.js';
-import { System, USERS, keysOf } from './system.js';
+import { System, USERS } from './system.js';
 import { verdictOf } from './verdict.js';
 
 /** @import { Selection } from './drawing.js' */
@@ -31,6 +32,8 @@ const MOST_UNASKED = 40;
 const MOST_BESIDE_TEXT = 10;
 /** How many of the fields that an import has ignored its notice names. */
 const MOST_IGNORED = 5;
+/** The tables whose changes the drawing shows. */
+const DRAWN = ['config', 'workload', 'change'];
 const ZOOM = 1.25;
 /** Each worker repeats the runs without a fault, and has its own memory. */
 const MOST_WORKERS = 8;
@@ -104,9 +107,11 @@ export class Architecture {
     // If the module cannot be loaded, the ranking says so.
     this.simulator.prepare('services').catch(() => {});
     const linked = await this.#linkedText().catch((error) => (error instanceof BadLink ? this.notices.show('wrong', WORDS.link[error.reason]) : this.notices.refuse(error)));
-    const text = linked ?? recall(SAVED) ?? '';
+    const saved = recallDraft(SAVED);
     this.#isStarting = true;
-    this.editor.begin(text);
+    this.editor.begin(saved || linked || '');
+    // After an edit of a link's system, Undo leads back to the reader's own.
+    if (saved && linked) this.editor.replace(linked, false);
     this.#isStarting = false;
     this.#follow(0);
     this.showText(this.services <= MOST_BESIDE_TEXT);
@@ -199,11 +204,11 @@ export class Architecture {
     this.deselect();
     if (!before || !this.edit(change) || !this.system) return;
     const entries = (/** @type {System} */ { calls }) => calls.filter(({ from }) => from === USERS).map(({ to }) => to);
-    const dependants = (/** @type {System} */ system) => [system.get('fault') ?? []].flat().length + keysOf(system.get('variants')).length;
+    const dependants = (/** @type {System} */ system) => stringify(Object.fromEntries(Object.entries(system.written).filter(([key]) => !DRAWN.includes(key))));
     const exposed = entries(this.system).filter((name) => !entries(before).includes(name));
     const news = [
       ...(exposed.length > 0 ? [t`Nothing calls ${exposed.join(', ')} now, so the users’ requests go there too.`] : []),
-      ...(dependants(this.system) < dependants(before) ? [t`The faults and variants that named it were deleted too.`] : []),
+      ...(dependants(this.system) === dependants(before) ? [] : [t`Faults, links or variants that named it were changed or deleted too.`]),
     ];
     if (news.length > 0) this.notices.show('doubt', news.join(' '), [t`Undo`, () => this.editor.undo()]);
   }
@@ -256,7 +261,7 @@ export class Architecture {
     // A reload must show the edits, and not the link again.
     if (location.hash) history.replaceState(null, '', location.pathname + location.search);
     this.notices.clear();
-    if (!remember(SAVED, this.editor.text)) this.notices.show('doubt', WORDS.notSaved);
+    if (!rememberDraft(SAVED, this.editor.text)) this.notices.show('doubt', WORDS.notSaved);
     this.#follow(typed ? DELAY.typing : DELAY.edit);
   }
 

@@ -56,14 +56,15 @@ export class Drawing {
     this.#shape = shape;
     const ranking = analysis.ranked?.summary;
     const rows = counted(analysis.rows, ranking);
-    const reached = system.reached();
+    const [ofUsers, ofJobs] = [system.reached([USERS]), system.reached(system.jobs)];
     for (const part of system.parts.values()) {
       const own = rows.filter((row) => partOf(row, system.parts) === part.name);
-      // The failure of a service without requests costs nothing, but that does not make it safe.
-      const isIdle = !reached.has(part.name) && !greatest(own)?.share_ppm;
+      // The ranking counts only the users' requests. That a service gets none of those does not make it safe.
+      const isIdle = !ofUsers.has(part.name) && !greatest(own)?.share_ppm;
+      const excuse = isIdle ? (ofJobs.has(part.name) ? t`not measured` : t`gets no requests`) : '';
       const [one, all] = ['instance', 'service'].map((kind) => greatest(own.filter((row) => !isIdle && row.kind === kind)));
       const isSinglePoint = own.some(({ target, kind }) => kind === 'instance' && ranking?.single_points_of_failure.includes(target));
-      this.#paint(system, part, { one, all, isSinglePoint, simulated: own[0]?.instances, isIdle }, selection?.from === part.name && !selection.to);
+      this.#paint(system, part, { one, all, isSinglePoint, simulated: own[0]?.instances, excuse }, selection?.from === part.name && !selection.to);
     }
     for (const { from, to, element } of this.#edges) {
       element.classList.toggle('is-optional', calls.every((call) => call.from !== from || call.to !== to || system.get(...call.path, 'optional') === true));
@@ -158,16 +159,16 @@ export class Drawing {
 
   /**
    * @param {System} system @param {Part} part @param {boolean} isSelected
-   * @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean, simulated?: number | null, isIdle: boolean }} costs An autoscaler may have `simulated` other instances than the text has.
+   * @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean, simulated?: number | null, excuse: string }} costs `excuse` says why there are none. An autoscaler may have `simulated` other instances than the text has.
    */
-  #paint(system, { name, kind, path }, { one, all, isSinglePoint, simulated, isIdle }, isSelected) {
+  #paint(system, { name, kind, path }, { one, all, isSinglePoint, simulated, excuse }, isSelected) {
     const box = this.#boxes.get(name) ?? html('button');
     const instances = simulated ?? Number(system.get(...path, 'instances') ?? 1);
     const loss = one ?? all;
-    const level = loss && levelOf(loss);
+    const level = one && levelOf(one);
     set(box, { 'data-kind': kind, 'data-level': level ?? '', 'data-copies': Math.min(instances, 3), 'aria-pressed': String(isSelected), title: loss ? `${name}: ${outcome(loss)}` : nameOf(name) });
     const rate = system.get('workload', 'curve') ? '' : system.get('workload', 'pace', 'rate') ?? '';
-    const plain = isIdle ? t`gets no requests` : { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
+    const plain = excuse || { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
     const chip = (/** @type {string} */ text, /** @type {Loss} */ cost) => {
       // A box has no room for the name of the endpoint's service. Its title and its row have that.
       const part = leadingPart(cost)?.name.replace(/^.*\//, '/');

@@ -59,9 +59,14 @@ export class System {
     return this.#places.get(this.get(...path)) ?? [];
   }
 
-  /** The users, the services with a load of their own, and all that their requests come to. An endpoint makes only its own calls. */
-  reached() {
-    const targets = new Set([...this.parts.values()].filter(({ kind, path }) => kind === 'users' || this.get(...path, 'load')).map(({ name }) => name));
+  /** The services with a load of their own, such as batch jobs. */
+  get jobs() {
+    return [...this.parts.values()].filter(({ path }) => this.get(...path, 'load')).map(({ name }) => name);
+  }
+
+  /** These parts, and all that their requests come to. An endpoint makes only its own calls. @param {string[]} senders */
+  reached(senders) {
+    const targets = new Set(senders);
     for (const target of targets) this.calls.filter(({ route }) => route === target).forEach((call) => targets.add(call.target));
     return new Set([...targets].map(serviceIn));
   }

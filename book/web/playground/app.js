@@ -1,7 +1,7 @@
 // The playground. The text in the editor is the only state: each change runs it again, and gestures only change the text.
 import { ClusterView, button, html, modelOf, prefersStill } from '../shell/explorer.js';
 import { loadCatalogue, translated } from '../shell/language.js';
-import { recall, remember } from '../shell/storage.js';
+import { recallDraft, rememberDraft } from '../shell/storage.js';
 import { followTheme } from '../shell/theme.js';
 import { Simulator } from '../simulator/client.js';
 import { Actions } from './actions.js';
@@ -57,7 +57,7 @@ export class Playground extends EventTarget {
     /** @type {Map<string, Promise<import('./completion.js').Schema | null>>} */
     this.schemas = new Map();
     /** @type {Editor} */
-    this.editor = new Editor(this.layout.editor, recall(SAVED) ?? START, { onChange: (typed) => this.changed(typed), schema: () => this.schema() });
+    this.editor = new Editor(this.layout.editor, recallDraft(SAVED) ?? START, { onChange: (typed) => this.changed(typed), schema: () => this.schema() });
     /** @type {Menus} */
     this.menus = new Menus(this);
     this.addTools();
@@ -155,7 +155,7 @@ export class Playground extends EventTarget {
   save() {
     // A reload must show the edits, and not the link again.
     if (location.hash) history.replaceState(null, '', location.pathname + location.search);
-    if (!remember(SAVED, this.editor.text)) this.layout.fileTools.dataset.warning = WORDS.notSaved;
+    if (!rememberDraft(SAVED, this.editor.text)) this.layout.fileTools.dataset.warning = WORDS.notSaved;
   }
 
   /** Runs the text, in place of a run that is under way. @param {{at?: number, play?: boolean, patience?: number}} options */

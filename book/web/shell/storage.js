@@ -18,3 +18,22 @@ export function remember(key, value) {
     return false;
   }
 }
+
+/** The text of an editor: this tab's own, or in a new tab the last that was edited in any. @param {string} key */
+export function recallDraft(key) {
+  try {
+    return sessionStorage.getItem(key) ?? recall(key);
+  } catch {
+    return recall(key);
+  }
+}
+
+/** Keeps it so that an edit in another tab cannot replace it here. Returns whether it outlives this tab. @param {string} key @param {string} text */
+export function rememberDraft(key, text) {
+  try {
+    sessionStorage.setItem(key, text);
+  } catch {
+    // The other copy may still be kept.
+  }
+  return remember(key, text);
+}

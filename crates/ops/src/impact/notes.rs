@@ -65,7 +65,7 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
         let is_behind = || experiment.behind_queues().any(|service| service.name == row.target.services[0].name);
         row.target.scope == Scope::Instance { of: 1 } && !row.is_single_point() && !is_tried && is_behind()
     };
-    let text = "There is only one instance of {}, and a queue hides its short failure. A longer --for shows what an outage costs.";
+    let text = "There is only one instance of {}, and a queue hides its short failure: a message that waits is not lost. To see what an outage costs, put a `backlog_age` into [expect] and choose a longer --for.";
     note(ranking.rows.iter().filter(is_hidden).map(|row| row.target.name.clone()).collect(), text);
 
     let subject = &experiment.subject;
