@@ -301,8 +301,14 @@ test('an edit in another tab replaces no work', async (t) => {
   await page.reload();
   await box(page, 'app').waitFor();
   assert.equal(await textOf(page), mine);
-  for (let step = 0; step < 2; step++) await other.locator('#undo').click();
-  assert.equal(await textOf(other), mine);
+  await other.reload();
+  await press(other, 'Add a service');
+  await box(other, 'theirs').waitFor();
+  await other.getByText('Your own system stays saved').waitFor();
+  const later = await page.context().newPage();
+  await later.goto(`${server.url}architecture.html`);
+  await box(later, 'app').waitFor();
+  assert.equal(await textOf(later), mine);
 });
 
 test('an import in the playground leads here, with its guesses', async (t) => {

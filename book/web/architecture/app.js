@@ -7,7 +7,7 @@ import { Notices } from '../playground/notices.js';
 import { WORDS } from '../playground/strings.js';
 import { html, set } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
-import { recallDraft, rememberDraft } from '../shell/storage.js';
+import { THIS_TAB, recall, recallDraft, remember, rememberDraft } from '../shell/storage.js';
 import { followTheme } from '../shell/theme.js';
 import { Simulator, scenarioText } from '../simulator/client.js';
 import { Analysis } from './analysis.js';
@@ -24,6 +24,8 @@ import { verdictOf } from './verdict.js';
 /** @import { Selection } from './drawing.js' */
 
 const SAVED = 'faultlab-architecture';
+/** Set in a tab that shows a link's system while the reader has another saved. Edits must not replace that one. */
+const IS_GUEST = 'faultlab-architecture-guest';
 /** Milliseconds from the last key, and from any other change, to the next ranking. */
 const DELAY = { typing: 600, edit: 150 };
 /** With more services, the reader starts the ranking. */
@@ -102,16 +104,14 @@ export class Architecture {
     window.addEventListener('hashchange', () => location.reload());
   }
 
-  /** Opens the link, or else the reader's last text. A link that is only looked at does not replace that. */
+  /** Opens the link, or else the reader's last text. */
   async start() {
     // If the module cannot be loaded, the ranking says so.
     this.simulator.prepare('services').catch(() => {});
     const linked = await this.#linkedText().catch((error) => (error instanceof BadLink ? this.notices.show('wrong', WORDS.link[error.reason]) : this.notices.refuse(error)));
-    const saved = recallDraft(SAVED);
+    if (linked) remember(IS_GUEST, recall(SAVED)?.trim() && recall(SAVED) !== linked ? 'yes' : '', THIS_TAB);
     this.#isStarting = true;
-    this.editor.begin(saved || linked || '');
-    // After an edit of a link's system, Undo leads back to the reader's own.
-    if (saved && linked) this.editor.replace(linked, false);
+    this.editor.begin(linked ?? recallDraft(SAVED) ?? '');
     this.#isStarting = false;
     this.#follow(0);
     this.showText(this.services <= MOST_BESIDE_TEXT);
@@ -261,8 +261,17 @@ export class Architecture {
     // A reload must show the edits, and not the link again.
     if (location.hash) history.replaceState(null, '', location.pathname + location.search);
     this.notices.clear();
-    if (!rememberDraft(SAVED, this.editor.text)) this.notices.show('doubt', WORDS.notSaved);
+    this.#save();
     this.#follow(typed ? DELAY.typing : DELAY.edit);
+  }
+
+  #save() {
+    if (recall(IS_GUEST, THIS_TAB)) {
+      remember(SAVED, this.editor.text, THIS_TAB);
+      this.notices.show('doubt', t`This system came from a link, so your edits last only as long as this tab. Your own system stays saved. Use Share to keep both.`);
+    } else if (!rememberDraft(SAVED, this.editor.text)) {
+      this.notices.show('doubt', WORDS.notSaved);
+    }
   }
 
   /** How many services and queues there are. */

@@ -158,8 +158,10 @@ export class Drawing {
   }
 
   /**
-   * @param {System} system @param {Part} part @param {boolean} isSelected
-   * @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean, simulated?: number | null, excuse: string }} costs `excuse` says why there are none. An autoscaler may have `simulated` other instances than the text has.
+   * @param {System} system @param {Part} part
+   * @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean, simulated?: number | null, excuse: string }} costs
+   *   `excuse` says why there are none. An autoscaler may have `simulated` other instances than the text has.
+   * @param {boolean} isSelected
    */
   #paint(system, { name, kind, path }, { one, all, isSinglePoint, simulated, excuse }, isSelected) {
     const box = this.#boxes.get(name) ?? html('button');

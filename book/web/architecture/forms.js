@@ -155,7 +155,7 @@ export class Form {
     // A call cannot switch off what the defaults have switched on.
     const isInherited = Boolean(this.system.get('config', 'calls', path[path.length - 1]));
     const attributes = { type: 'checkbox', ...((isInherited || this.system.get(...path)) ? { checked: '' } : {}), ...(isInherited && { disabled: '' }) };
-    return this.#field(label, path, attributes, (now, input) => put(now, path, input.checked ? on : undefined));
+    return this.#field(isInherited ? t`${label} (on for all calls, in the text)` : label, path, attributes, (now, input) => put(now, path, input.checked ? on : undefined));
   }
 
   /** @param {string} label @param {Path} path @param {Record<string, string | number>} attributes @param {(system: System, input: HTMLInputElement) => string} change */

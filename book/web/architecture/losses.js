@@ -39,9 +39,9 @@ export function levelOf({ share_ppm: share, recovers }) {
   return share > 0 ? 'low' : 'none';
 }
 
-/** The greatest loss of some rows. One that is unknown may be greater than any. @param {Row[]} rows @returns {Loss | undefined} */
+/** The greatest loss of some rows. One that is unknown may be greater than any. Of equal shares, that of all requests is greater. @param {Row[]} rows @returns {Loss | undefined} */
 export function greatest(rows) {
-  const weight = (/** @type {Loss} */ loss) => loss.share_ppm + (loss.recovers ? 0 : 1e6) + (levelOf(loss) === 'high' && !loss.recovers ? 1e6 : 0);
+  const weight = (/** @type {Loss} */ loss) => loss.share_ppm + loss.share_of_all_ppm / 1e7 + (loss.recovers ? 0 : 1e6) + (levelOf(loss) === 'high' && !loss.recovers ? 1e6 : 0);
   return rows.flatMap((row) => Object.values(row.faults)).sort((one, other) => weight(other) - weight(one))[0];
 }
 

@@ -1,18 +1,23 @@
 // What the browser keeps between visits. It may refuse: in a private window, or when it is full.
 
-/** @param {string} key */
-export function recall(key) {
+/** @typedef {'localStorage' | 'sessionStorage'} Place */
+
+/** What is kept here outlives a reload, but not its tab, and no other tab can replace it. */
+export const THIS_TAB = 'sessionStorage';
+
+/** @param {string} key @param {Place} [place] */
+export function recall(key, place = 'localStorage') {
   try {
-    return localStorage.getItem(key);
+    return globalThis[place].getItem(key);
   } catch {
     return null;
   }
 }
 
-/** Returns whether the value was kept. @param {string} key @param {string} value */
-export function remember(key, value) {
+/** Returns whether the value was kept. @param {string} key @param {string} value @param {Place} [place] */
+export function remember(key, value, place = 'localStorage') {
   try {
-    localStorage.setItem(key, value);
+    globalThis[place].setItem(key, value);
     return true;
   } catch {
     return false;
@@ -21,19 +26,11 @@ export function remember(key, value) {
 
 /** The text of an editor: this tab's own, or in a new tab the last that was edited in any. @param {string} key */
 export function recallDraft(key) {
-  try {
-    return sessionStorage.getItem(key) ?? recall(key);
-  } catch {
-    return recall(key);
-  }
+  return recall(key, THIS_TAB) ?? recall(key);
 }
 
-/** Keeps it so that an edit in another tab cannot replace it here. Returns whether it outlives this tab. @param {string} key @param {string} text */
+/** Returns whether the text outlives this tab. @param {string} key @param {string} text */
 export function rememberDraft(key, text) {
-  try {
-    sessionStorage.setItem(key, text);
-  } catch {
-    // The other copy may still be kept.
-  }
+  remember(key, text, THIS_TAB);
   return remember(key, text);
 }

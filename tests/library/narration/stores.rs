@@ -205,3 +205,17 @@ fn a_wiped_primary_lacks_what_its_replicas_have() {
     ];
     assert_told(&scenario("failover", "2s", &lines), &["n1 restarts with no data", "n1 lacks a write"], &[]);
 }
+
+#[test]
+fn a_request_that_reuses_a_number_is_not_told_as_a_repeat() {
+    let scenario = r#"
+        title = "A wiped client"
+        pattern = "echo"
+        duration = "3s"
+        config = { delivery = "exactly-once", timeout = "1s" }
+        workload = { clients = 1, requests = 3 }
+        network = { latency = "200ms" }
+        fault = [{ at = "350ms", crash = "c1", wipe = true, for = "750ms" }]
+    "#;
+    assert_told(scenario, &["mistakes request 2 of c1 for an earlier one", "wrong reply"], &["recognises"]);
+}

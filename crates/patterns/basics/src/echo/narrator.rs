@@ -53,6 +53,9 @@ impl Payments {
             (0, Some(_)) if is_syncing => {
                 format!("The server has already begun request {number} of {client}, and does not begin it again.")
             }
+            (0, Some(_)) => {
+                format!("The server mistakes request {number} of {client} for an earlier one, and sends the old reply.")
+            }
             (0, None) => {
                 format!("The server takes request {number} of {client} for an old one, and does not execute it.")
             }
@@ -113,6 +116,7 @@ impl Bill {
         request.is_answered = Some(matches!(answer, Some(Answer::Echoed(_))));
         match (answer, request.executions) {
             (Some(Answer::Echoed(_)), 0) => {
+                request.has_wrong_reply = true;
                 step.harm(format!("{client} gets a reply to request {number}, which the server never executed."));
             }
             (Some(Answer::Echoed(text)), _) if *text != request.text => {

@@ -81,7 +81,7 @@ impl Story {
             _ => None,
         });
         match (attack, announced.max()) {
-            (Attack::DoubleSpend, Some(height)) => step.key(format!("The attacker's secret chain has overtaken the public one. It publishes that chain, up to block {height}.")),
+            (Attack::DoubleSpend, Some(height)) => step.key(format!("The attacker's secret chain is ahead of all public blocks that it has received. It publishes that chain, up to block {height}.")),
             (Attack::Selfish, Some(height)) if !has_found => step.key(format!("The attacker answers an honest block with its secret ones, up to block {height}, so that the honest work may be wasted.")),
             (Attack::Inflate, Some(height)) => step.key(format!("The attacker publishes block {height}, which spends the same coin twice.")),
             (_, Some(height)) => step.routine(format!("The attacker finds block {height}, and publishes it at once.")),

@@ -158,7 +158,7 @@ impl Brokers {
             ));
         } else if new.isr.len() == 1 {
             step.key(format!(
-                "Only {leader} is in sync for partition {partition}, so it commits records without a second copy."
+                "Only {leader} is in sync for partition {partition}, so a record needs no second copy to be committed."
             ));
         }
     }

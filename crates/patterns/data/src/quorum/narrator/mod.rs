@@ -192,7 +192,7 @@ impl Copies {
         let count = self.differing.len();
         let summary = match count {
             0 if self.running.is_empty() => Cell::new("no replica is running", Ink::Quiet),
-            0 => Cell::new("the replicas agree", Ink::Done),
+            0 => Cell::new("the running replicas agree", Ink::Done),
             1 => Cell::new("they differ on 1 key", Ink::Pending),
             _ => Cell::new(format!("they differ on {count} keys"), Ink::Pending),
         };

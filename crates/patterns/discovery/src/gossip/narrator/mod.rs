@@ -141,7 +141,7 @@ impl Rumours {
         }
         let mut cells = vec![Cell::new(format!("rightly: {}", self.true_deaths), Ink::Plain)];
         if self.false_deaths > 0 {
-            cells.push(Cell::new(format!("although running: {}", self.false_deaths), Ink::Wrong));
+            cells.push(Cell::new(format!("although alive: {}", self.false_deaths), Ink::Wrong));
         }
         step.show(CLUSTER, "declared dead so far", cells);
     }

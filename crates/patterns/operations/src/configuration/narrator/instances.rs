@@ -177,7 +177,9 @@ impl Instances {
             let cell = match health {
                 Health::Works => Cell::new(format!("working: {who}"), Ink::Done),
                 Health::KeepsOld => Cell::new(format!("cannot read the next one: {who}"), Ink::Pending),
-                Health::Orphaned => Cell::new(format!("on the one that the centre has lost: {who}"), Ink::Wrong),
+                Health::Orphaned => {
+                    Cell::new(format!("running a revision that the centre has lost: {who}"), Ink::Wrong)
+                }
                 Health::Mixed => Cell::new(format!("mixed with old values: {who}"), Ink::Wrong),
                 Health::Paused => Cell::new(format!("paused: {who}"), Ink::Pending),
                 Health::Stopped => Cell::new(format!("stopped by a bad value: {who}"), Ink::Wrong),
