@@ -239,8 +239,10 @@ test('the loss of one endpoint stands apart from that of all requests, and the c
 });
 
 test('a form shows what the text means, also for a table and for a line that changes two calls', async (t) => {
-  const services = 'a = { calls = ["b", { to = "c", breaker = { failures = 3, rest = "2s" } }, "b"] }\nb = {}\nc = {}';
+  const services = 'a = { calls = ["b", { to = "c", breaker = { failures = 3, rest = "2s" } }, "b"] }\nb = { cores = 1, wait = "4ms" }\nc = {}';
   const page = await open(t, linkTo(`${HEAD}[config.services]\n${services}\n[[change]]\nconfig.services.a.calls.b = { timeout = "200ms" }\n`));
+  await box(page, 'b').click();
+  assert.deepEqual([await page.getByLabel('CPU time').inputValue(), await page.getByLabel('Waiting time').inputValue()], ['', '4ms']);
   await box(page, 'a').click();
   await press(page, '→ c');
   assert.ok(await page.getByLabel('Circuit breaker').isChecked());
@@ -309,6 +311,10 @@ test('an edit in another tab replaces no work', async (t) => {
   await later.goto(`${server.url}architecture.html`);
   await box(later, 'app').waitFor();
   assert.equal(await textOf(later), mine);
+  await other.locator('#new').click();
+  await other.locator('#example').click();
+  await later.reload();
+  await box(later, 'payment').waitFor();
 });
 
 test('an import in the playground leads here, with its guesses', async (t) => {

@@ -134,6 +134,11 @@ export class Architecture {
   async open(text) {
     this.notices.clear();
     this.select(undefined);
+    if (recall(IS_GUEST, THIS_TAB)) {
+      // The new system is the reader's own. It takes the place of the saved one, so Undo must lead to that.
+      remember(IS_GUEST, '', THIS_TAB);
+      this.editor.replace(recall(SAVED) ?? '', false);
+    }
     this.editor.replace(text, false);
     this.#showStart(this.editor.text.trim() === '');
     this.showText(this.services <= MOST_BESIDE_TEXT);

@@ -33,10 +33,10 @@ export class Form {
     const { system } = this;
     if (name === USERS) return this.#ofUsers();
     const { kind, path = [] } = system.parts.get(name) ?? {};
-    const ofEndpoints = system.routesOf(name).slice(1).map((route) => group(route.target, ...this.#time([...route.path, 'time'], '')));
+    const ofEndpoints = system.routesOf(name).slice(1).map((route) => group(route.target, ...this.#times(route.path, '')));
     const fields = kind === 'queue' ? [group(t`Queue`, this.#count(t`Capacity`, [...path, 'capacity'], 1_000_000))] : [
       group(t`Service`, this.#count(t`Instances`, [...path, 'instances'], 1), this.#count(t`Workers each`, [...path, 'workers'], this.#unlessProfile(path, 10)),
-        ...this.#time([...path, 'time'], '1ms'), this.#count(t`Queue length`, [...path, 'queue'], this.#unlessProfile(path, 100), 0)),
+        ...this.#times(path, '1ms'), this.#count(t`Queue length`, [...path, 'queue'], this.#unlessProfile(path, 100), 0)),
       ...ofEndpoints,
     ];
     fields[0].children[0].after(this.#name(name));
@@ -127,11 +127,21 @@ export class Form {
     return [this.#text(t`Timeout`, [...path, 'timeout'], inherited('timeout', '1s')), this.#count(t`Retries`, [...path, 'retries'], inherited('retries', '0'), 0)];
   }
 
-  /** A distribution gets a field for each of its numbers. @param {Path} path @param {string} usual */
-  #time(path, usual) {
+  /** With `cores`, the time is that of the CPU alone, and a measured latency does not belong there. @param {Path} route @param {string} usual */
+  #times(route, usual) {
+    const hasCores = this.system.get(...route.slice(0, 3), 'cores') !== undefined;
+    const hasWait = hasCores || this.system.get(...route, 'wait') !== undefined;
+    return [
+      ...this.#time(hasCores ? t`CPU time` : t`Time per request`, [...route, 'time'], usual),
+      ...(hasWait ? this.#time(t`Waiting time`, [...route, 'wait'], '') : []),
+    ];
+  }
+
+  /** A distribution gets a field for each of its numbers. @param {string} label @param {Path} path @param {string} usual */
+  #time(label, path, usual) {
     const keys = keysOf(this.system.get(...path));
-    if (keys.some((key) => typeof this.system.get(...path, key) !== 'string')) return [html('p', {}, t`Its time is set in the text.`)];
-    return keys.length > 0 ? keys.map((key) => this.#text(t`Time (${key})`, [...path, key], '')) : [this.#text(t`Time per request`, path, usual)];
+    const isPlain = keys.length > 0 && keys.every((key) => typeof this.system.get(...path, key) === 'string');
+    return isPlain ? keys.map((key) => this.#text(`${label} (${key})`, [...path, key], '')) : [this.#text(label, path, usual)];
   }
 
   /** @param {string} label @param {Path} path @param {string} placeholder */
