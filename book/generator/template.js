@@ -136,7 +136,7 @@ function tests(page) {
   ]);
   const head = ['planted bug', 'caught by', 'seeds:'];
   const figure = figuresOf(page.markdown).find((one) => kindOf(one) === 'runs');
-  const packages = [...page.markdown.matchAll(/book\/code\/(go|java)\/(\w+)/g)].map(([, language, name]) => `book/code/test ${language} ${name}`);
+  const packages = [...page.markdown.matchAll(/book\/code\/java\/(\w+)/g)].map(([, name]) => `book/code/test java ${name}`);
   const checks = bugs.length > 0
     ? [`faultlab run ${bugs[0].scenario.replace('.toml', '')}`, `faultlab bugs ${bugs[0].pattern}`]
     : [`faultlab run ${figure?.scenario?.split('#')[0]}`];

@@ -33,7 +33,7 @@ test('every link leads to a file, and to a place in it', () => {
 
 test('no marker of a test or of the generator shows', () => {
   // One planted bug is about NaN, and says so.
-  const marker = /^\? (\d|failed)|language-console">[^<]*\[\.\.\]|\{\{[^}]* of |language-(figure|code|formula)|(?<!becomes |returns |returned )\bNaN\b|>undefined</m;
+  const marker = /^\? (\d|failed)|language-console">[^<]*\[\.\.\]|\{\{[^}]* of |language-(figure|code|demo|formula)|(?<!becomes |returns |returned )\bNaN\b|>undefined</m;
   const marked = chapters().filter(({ main }) => marker.test(main));
   assert.deepEqual(marked.map(({ url, main }) => `${url}: ${marker.exec(main)[0]}`), []);
 });

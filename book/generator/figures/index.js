@@ -1,4 +1,4 @@
-// The fenced blocks `figure`, `code` and `formula` of a page.
+// The fenced blocks `figure`, `code`, `demo` and `formula` of a page.
 import { parse } from 'smol-toml';
 import { at, checkKeys } from '../pages.js';
 import { Mistake, blocks, escape, oneOf, within } from '../text.js';
@@ -7,6 +7,7 @@ import { code } from './code.js';
 import { comparison } from './comparison.js';
 import { decision } from './decision.js';
 import { defaults } from './defaults.js';
+import { demo } from './demo.js';
 import { architecture, sequence, states } from './diagrams.js';
 import { cells, exchange, parts, ring, timeline } from './drawn.js';
 import { study } from './study.js';
@@ -33,7 +34,7 @@ const KINDS = {
   decision: [decision, ['steps']],
 };
 
-const BLOCK = /^```(figure|code|formula)\n([^]*?)^```$/gm;
+const BLOCK = /^```(figure|code|demo|formula)\n([^]*?)^```$/gm;
 
 /** @param {Figure} figure */
 export function kindOf(figure) {
@@ -52,6 +53,7 @@ export function drawBlocks(file, markdown, pattern) {
     const line = markdown.slice(0, offset).split('\n').length;
     return at(`${file}:${line}`, () => {
       if (name === 'formula') return `<div class="formula">${escape(text.trim()).replaceAll('\n', '<br>')}</div>`;
+      if (name === 'demo') return demo(/** @type {never} */ (parse(text)));
       return name === 'code' ? code(/** @type {Record<string, string>} */ (parse(text))) : drawFigure(parse(text), pattern);
     });
   });

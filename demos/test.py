@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""Tests the demos: their format, their unit tests, and the commands that their READMEs show.
+
+A README's `console` blocks are the record of what its commands print. The full sweeps take too
+long for each change, so without --record a mistake is looked for from its recorded seed on, and
+the right version runs under a few seeds.
+"""
+
+import argparse
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+DEMOS = Path(__file__).resolve().parent
+FAULTLAB = os.path.abspath(shutil.which(os.environ.get("FAULTLAB", "faultlab")) or "faultlab")
+# A command in a `console` block, and the lines that it prints.
+EXAMPLE = re.compile(r"^\$ (.+)\n((?:(?!\$ |```).*\n)*)", re.MULTILINE)
+# The parts of a sweep's report that a README shows, each with its continuation lines.
+SHOWN = re.compile(r"^(?:[✓✗?] |Warning|PASS|FAIL|UNKNOWN).*\n(?: +.*\n)*", re.MULTILINE)
+# Exit statuses of faultlab.
+PASSED = 0
+VIOLATED = 1
+UNKNOWN = 4
+QUICK_SEEDS = 3
+TIMEOUT_SECONDS = 3600
+
+
+class Failure(Exception):
+    """A demo does not do what its README says."""
+
+
+def run(demo: Path, command: list[str], statuses: tuple[int, ...] = (0,)) -> str:
+    """Runs a command in the demo's folder, and returns its standard output."""
+    done = subprocess.run(
+        command, cwd=demo, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+        timeout=TIMEOUT_SECONDS, check=False,
+    )
+    if done.returncode not in statuses:
+        output = done.stdout + done.stderr
+        raise Failure(f"`{shlex.join(command)}` ended with {done.returncode}:\n{output}")
+    return done.stdout
+
+
+def sweep(demo: Path, arguments: list[str], statuses: tuple[int, ...]) -> str:
+    """Runs a sweep that cannot continue an earlier one."""
+    with tempfile.TemporaryDirectory() as out:
+        return run(demo, [FAULTLAB, "sweep", *arguments, "--yes", "--out", out], statuses)
+
+
+def output_of(demo: Path, words: list[str]) -> str:
+    """What the README should show below a command."""
+    if words[:2] == ["faultlab", "sweep"]:
+        report = sweep(demo, words[2:], (VIOLATED if "--fail-fast" in words else PASSED,))
+        *findings, verdict = SHOWN.findall(report)
+        return "".join(["...\n", *findings, "...\n", verdict])
+    if "run" in words:
+        # The program is built already, and `go run` would link it again.
+        at = words.index("run")
+        words = [*words[:at - 1], f"bin/{demo.name}", *words[at + 2:]]
+    return run(demo, words)
+
+
+def find_again(demo: Path, scenario: str, shown: str) -> int:
+    """Finds a mistake by the property that the README shows, and returns the seed."""
+    recorded = re.search(r"^✗ ([\w-]+):.*?--seed (\d+)", shown, re.MULTILINE | re.DOTALL)
+    if not recorded:
+        raise Failure(f"README.md shows no violation for {scenario}: use --record")
+    name, seed = recorded.groups()
+    # Another version of Go, or of a server, may need another seed.
+    search = ["--from", seed, "--seeds", "50", "--fail-fast", "--jobs", "1", "--json"]
+    properties = json.loads(sweep(demo, [scenario, *search], (VIOLATED,)))["properties"]
+    if not properties.get(name, {}).get("broken"):
+        raise Failure(f"{scenario} violates {', '.join(properties)}, and not {name}")
+    found: int = properties[name]["first"]["seed"]
+    if found != int(seed):
+        print(f"note    {demo.name}: {scenario} fails at seed {found} here, and not at {seed}")
+    return found
+
+
+def pass_quickly(demo: Path, scenario: str, seed: int) -> None:
+    """Runs the right version under a few seeds."""
+    seeds = ["--from", str(seed), "--seeds", str(QUICK_SEEDS), "--jobs", "1", "--json"]
+    # So few seeds may miss a `sometimes`, which makes the sweep's own verdict unknown.
+    summary = json.loads(sweep(demo, [scenario, *seeds], (PASSED, VIOLATED, UNKNOWN)))
+    if summary["seeds"] != QUICK_SEEDS or summary["failed"] or summary["unknown"]:
+        raise Failure(f"{scenario} does not pass: {json.dumps(summary['properties'])}")
+
+
+def check_examples(demo: Path, readme: str) -> None:
+    """Compares the README with what its commands do."""
+    seeds = []
+    right_versions = []
+    for command, shown in EXAMPLE.findall(readme):
+        words = shlex.split(command)
+        if words[:2] != ["faultlab", "sweep"]:
+            if (output := output_of(demo, words)) != shown:
+                raise Failure(f"`{command}` does not print what README.md shows, but:\n{output}")
+        elif "--fail-fast" in words:
+            seeds.append(find_again(demo, words[2], shown))
+        elif shown.endswith("PASS: 200 seeds\n"):
+            right_versions.append(words[2])
+        else:
+            raise Failure(f"README.md does not show that `{command}` passes 200 seeds")
+    if not seeds or not right_versions:
+        raise Failure("README.md must show a sweep of a mistake, and one of the right version")
+    for scenario in right_versions:
+        pass_quickly(demo, scenario, seeds[0])
+
+
+def record_examples(demo: Path, readme: str) -> None:
+    """Runs the README's commands in full, and writes what they print below them."""
+    def again(example: re.Match[str]) -> str:
+        return f"$ {example[1]}\n{output_of(demo, shlex.split(example[1]))}"
+
+    draft = demo / "README.md.new"
+    draft.write_text(EXAMPLE.sub(again, readme), encoding="utf-8")
+    draft.replace(demo / "README.md")
+
+
+def check_code(demo: Path, readme: str) -> None:
+    """Builds the demo, and runs its unit tests and each benchmark once."""
+    if unformatted := run(demo, ["gofmt", "-l", "."]):
+        raise Failure(f"gofmt would change:\n{unformatted}")
+    run(demo, ["go", "vet", "./..."])
+    servers = re.search(r"\.\./with ([a-z,]+)", readme)
+    with_servers = ["../with", servers[1]] if servers else []
+    test = ["go", "test", "-race", "-vet=off", "-timeout=120s", "-bench=.", "-benchtime=1x"]
+    output = run(demo, [*with_servers, *test, "./..."])
+    if demo.name == "kit":
+        return
+    if "\nBenchmark" not in output:
+        raise Failure("it has no benchmark")
+    run(demo, ["go", "build", "-o", "bin/", "."])
+    imports = '{{if ne .Name "main"}}{{join .Deps "\\n"}}{{end}}'
+    if "demos/kit" in run(demo, ["go", "list", "-f", imports, "./..."]):
+        raise Failure("a package that readers copy must not import demos/kit")
+
+
+def test(demo: Path, records: bool) -> bool:
+    """Tests one demo, and prints the result."""
+    begun = time.monotonic()
+    try:
+        readme = "" if demo.name == "kit" else (demo / "README.md").read_text(encoding="utf-8")
+        check_code(demo, readme)
+        if demo.name != "kit":
+            (record_examples if records else check_examples)(demo, readme)
+    except (Failure, OSError, subprocess.TimeoutExpired) as failure:
+        print(f"FAIL    {demo.name}: {failure}", flush=True)
+        return False
+    print(f"ok      {demo.name} ({time.monotonic() - begun:.0f} s)", flush=True)
+    return True
+
+
+def main() -> None:
+    names = sorted(module.parent.name for module in DEMOS.glob("*/go.mod"))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--record", action="store_true", help="run full sweeps, and update READMEs")
+    parser.add_argument("demo", nargs="*", help="a folder of demos/; default: all")
+    arguments = parser.parse_args()
+    if unknown := [name for name in arguments.demo if name not in names]:
+        parser.error(f"there is no demo {unknown[0]}: choose among {', '.join(names)}")
+    if not os.path.isfile(FAULTLAB):
+        parser.error("faultlab is not in PATH: install it, or name it in FAULTLAB")
+    demos = [DEMOS / name for name in arguments.demo or names]
+    # A full sweep uses all cores by itself.
+    with ThreadPoolExecutor(1 if arguments.record else os.cpu_count()) as pool:
+        results = list(pool.map(lambda demo: test(demo, arguments.record), demos))
+    print(f"demos: {results.count(True)} passed, {results.count(False)} failed")
+    sys.exit(0 if all(results) else 1)
+
+
+if __name__ == "__main__":
+    main()
