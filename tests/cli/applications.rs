@@ -524,6 +524,25 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn random_faults_can_spare_the_start() {
+    let more = "config.test.finally = 'APP audit'\nconfig.tolerates = ['pause']";
+    let late = place("APP pay", &format!("{more}\nconfig.test.from = '2s'"));
+    for seed in ["1", "2", "3"] {
+        late.run(&["run", "s.toml", "--seed", seed, "--class", "storm", "--no-page"]);
+        let story = late.read("out/process/s/story.txt");
+        let first = story.lines().find(|line| line.contains("fault begins")).expect("a storm has faults");
+        assert!(first.trim_start().starts_with("2."), "{first}");
+    }
+    let never = place("APP pay", &format!("{more}\nconfig.test.from = '3s'"));
+    assert!(run(&never).exits(BAD_INPUT).err.contains("`from` leaves no time for random faults"));
+
+    let blocked = place("APP pay", &format!("{more}\nfault = [{{ at = '0s', for = '3500ms', pause = 'ledger' }}]"));
+    let blocked = blocked.run(&["run", "s.toml", "--set", "duration=10s", "--set", "config.test.until=3s"]);
+    says(&blocked.exits(UNKNOWN), "the services were not ready before `until`");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_test_that_is_stopped_does_not_give_up() {
     let more = "duration = '12s'\nconfig.services.ledger.command = 'APP serve slow'\nconfig.test.finally = 'APP audit'";
     let place = place("APP half_works GET ledger", more);

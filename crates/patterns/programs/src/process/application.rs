@@ -75,6 +75,9 @@ pub(crate) struct Test {
     /// The test only makes requests, and leaves all checks to `finally` or to the services. So nothing is lost if it is cut off.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) load_only: bool,
+    /// When random faults begin. Default: at once, so that they also hit the start of the services, and may leave the test no time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) from: Option<Span>,
     /// When random faults end. With `finally`, a test that still runs is stopped then. Default: 2.5 times `settle` before the run ends, which is half of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) until: Option<Span>,

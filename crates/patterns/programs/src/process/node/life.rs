@@ -88,6 +88,10 @@ impl Life {
         self.unready_since = None;
     }
 
+    pub(in super::super) fn has_begun(&self) -> bool {
+        self.launched_at.is_some()
+    }
+
     /// The exits with a failure.
     pub(in super::super) fn failures(&self) -> impl Iterator<Item = &Exit> {
         self.exits.iter().filter(|exit| exit.how != SUCCESS)

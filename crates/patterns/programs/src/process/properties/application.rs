@@ -43,6 +43,8 @@ pub(in super::super) struct Application {
     has_lost_test: bool,
 }
 
+const SPARE: &str = "if random faults left it no time, let them begin later with `from` in [config.test]";
+
 pub(super) fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
     world
         .ids()
@@ -73,11 +75,14 @@ impl Application {
         if let Some(awaited) = remote.life.after.first() {
             return Some(format!("the test never began, because {}", why_unready(world, *awaited, "run longer")));
         }
+        if !remote.life.has_begun() {
+            return Some(format!("the test never began, because the services were not ready before `until`; {SPARE}"));
+        }
         if !requests.has_success() {
             let address = address_of_some_service(session);
             let cure = match requests.is_empty() {
                 true => format!("let it ask a service by its name and port, such as {address}"),
-                false => "story.txt has its attempts and their errors".into(),
+                false => format!("story.txt has its attempts and their errors; {SPARE}"),
             };
             return Some(format!("no request of the test succeeded{last}; {cure}"));
         }

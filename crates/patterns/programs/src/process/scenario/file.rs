@@ -57,6 +57,11 @@ impl File {
         self.config = settings(&self.document, "config");
     }
 
+    /// When random faults begin, if the test says so.
+    pub(super) fn faults_from(&self) -> Option<Span> {
+        self.config.test.as_ref()?.from
+    }
+
     /// When clients and random faults stop.
     pub(super) fn until(&self) -> Span {
         until(&self.config, &self.load, self.duration)
@@ -122,6 +127,9 @@ impl File {
         let until = Value::from(self.until().to_string());
         if let Some(Value::Table(nemesis)) = document.0.get_mut("nemesis") {
             nemesis.entry("until").or_insert(until.clone());
+            if let Some(from) = self.faults_from() {
+                nemesis.entry("from").or_insert(from.to_string().into());
+            }
             if !is_former {
                 nemesis.entry("targets").or_insert(self.targets());
             }

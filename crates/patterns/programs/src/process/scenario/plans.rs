@@ -76,7 +76,8 @@ fn nemesis(file: &File, class: Class, has_moments: bool, seed: u64) -> Table {
     }
     // A test may end long before `until`, so some plans have all their faults early.
     let horizon = if file.config.is_application() { rng.one_of(&[1, 1, 1, 1, 2, 4, 8]) } else { 1 };
-    let part = |parts: u64| Span::from_nanos(file.until().as_nanos() / parts);
+    let from = file.faults_from().unwrap_or_default();
+    let part = |parts: u64| Span::from_nanos((file.until() - from).as_nanos() / parts);
     let (gap, longest, at_once) = match class {
         Class::Storm => (7, part(3), 3),
         Class::Zombies => (3, part(1), 1),
@@ -93,7 +94,7 @@ fn nemesis(file: &File, class: Class, has_moments: bool, seed: u64) -> Table {
         keep_majority = false
     };
     if horizon > 1 {
-        nemesis.insert("until".into(), (part(horizon) + part(8)).to_string().into());
+        nemesis.insert("until".into(), (from + part(horizon) + part(8)).to_string().into());
     }
     nemesis
 }

@@ -96,6 +96,11 @@ fn timetable_problem(file: &File, text: &str) -> Option<Problem> {
         _ if file.until().is_zero() => {
             format!("`until` and `settle` leave the test no time in a run of {}", file.duration)
         }
+        _ if file.faults_from() >= Some(file.until()) => {
+            let message = format!("`from` leaves no time for random faults, which end at {}", file.until());
+            let help = "choose a time before `until`".to_owned();
+            return Some(Problem::new(locate(text, &["config", "test", "from"]), message, help));
+        }
         Some(at) if at >= file.duration => {
             format!("the run ends at {}, but `finally` would begin at {at}", file.duration)
         }
