@@ -6,6 +6,8 @@ long for each change, so without --record a mistake is looked for from its recor
 the right version runs under a few seeds.
 """
 
+from __future__ import annotations
+
 import argparse
 import json
 import os
@@ -61,11 +63,10 @@ def output_of(demo: Path, words: list[str]) -> str:
         report = sweep(demo, words[2:], (VIOLATED if "--fail-fast" in words else PASSED,))
         *findings, verdict = SHOWN.findall(report)
         return "".join(["...\n", *findings, "...\n", verdict])
-    if "run" in words:
-        # The program is built already, and `go run` would link it again.
-        at = words.index("run")
-        words = [*words[:at - 1], f"bin/{demo.name}", *words[at + 2:]]
-    return run(demo, words)
+    if words[0] == "faultlab":
+        return run(demo, [FAULTLAB, *words[1:]])
+    # The program is built already, and `go run` would link it again.
+    return run(demo, shlex.split(shlex.join(words).replace("go run .", f"bin/{demo.name}")))
 
 
 def find_again(demo: Path, scenario: str, shown: str) -> int:
