@@ -4,12 +4,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 public record Relay(Table table, Broker broker) {
-    /** Inserted in the transaction of its change. Every copy has the same id. */
-    public record Event(long id, String payload) {}
+    /**
+     * Inserted in the transaction of its change. Every copy has the same id.
+     * A broker partitions by the key, such as an order's id, and so keeps its events in order.
+     */
+    public record Event(long id, String key, String payload) {}
 
     public interface Table {
         /**
-         * SELECT id, payload FROM outbox ORDER BY id LIMIT 100.
+         * SELECT id, key, payload FROM outbox ORDER BY id LIMIT 100.
          * It has no "WHERE id > last": a smaller id may commit later.
          */
         List<Event> pending();

@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** A table and a broker. The call with the number {@code failAt} fails. */
 public final class RelayTest implements Relay.Table, Relay.Broker {
-    private final List<Relay.Event> rows = new ArrayList<>(List.of(new Relay.Event(1, "a"), new Relay.Event(2, "b")));
+    private final List<Relay.Event> rows = new ArrayList<>(List.of(
+        new Relay.Event(1, "order-1", "a"), new Relay.Event(2, "order-1", "b")));
     private String published = "";
     private int calls;
     private int failAt;

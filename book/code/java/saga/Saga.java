@@ -8,6 +8,9 @@ public record Saga(List<Step> steps, int pivot, Consumer<State> save) {
     /** REFUSED is final. A timeout is UNKNOWN. */
     public enum Outcome { DONE, REFUSED, UNKNOWN }
 
+    /** UNFINISHED is no failure: the saga must be resumed. */
+    public enum Result { COMPLETED, ROLLED_BACK, UNFINISHED }
+
     /** Both calls may be repeated, and undo may arrive before run. */
     public interface Step {
         Outcome run(String id);
@@ -17,8 +20,8 @@ public record Saga(List<Step> steps, int pivot, Consumer<State> save) {
     /** The saga's row. Saving must throw if another worker has changed it. */
     public record State(String id, int at, boolean back) {}
 
-    /** Continues from a saved state. Call it again until it returns true. */
-    public boolean resume(State state, boolean giveUp) {
+    /** Continues from a saved state. Load that afresh before each call. */
+    public Result resume(State state, boolean giveUp) {
         String id = state.id();
         while (state.at() >= 0 && state.at() < steps.size()) {
             int at = state.at();
@@ -27,16 +30,16 @@ public record Saga(List<Step> steps, int pivot, Consumer<State> save) {
             if (outcome == Outcome.DONE) {
                 state = new State(id, state.back() ? at - 1 : at + 1, state.back());
             } else if (state.back()) {
-                return false; // a compensation is never skipped
+                return Result.UNFINISHED; // a compensation is never skipped
             } else if (outcome == Outcome.REFUSED && at <= pivot) {
                 state = new State(id, at - 1, true);
             } else if (giveUp && at < pivot) {
                 state = new State(id, at, true); // it may have happened: undo it too
             } else {
-                return false;
+                return Result.UNFINISHED;
             }
             save.accept(state);
         }
-        return true;
+        return state.back() ? Result.ROLLED_BACK : Result.COMPLETED;
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 public final class SagaTest {
-    /** The calls of a saga of four steps. Each call in {@code failures} fails once. */
+    /** The calls and the result of a saga of four steps. Each of the failures comes once. */
     private static String play(Map<String, Saga.Outcome> failures, boolean giveUp) {
         var left = new HashMap<>(failures);
         var calls = new ArrayList<String>();
@@ -28,18 +28,21 @@ public final class SagaTest {
         }
         Saga.State[] row = {new Saga.State("order-1", 0, false)};
         var saga = new Saga(steps, 2, state -> row[0] = state);
-        while (!saga.resume(row[0], giveUp)) {
+        Saga.Result result;
+        while ((result = saga.resume(row[0], giveUp)) == Saga.Result.UNFINISHED) {
             assert calls.size() < 20 : "the saga ends";
         }
-        return String.join(" ", calls);
+        assert saga.resume(row[0], giveUp) == result : "an ended saga keeps its result";
+        return String.join(" ", calls) + " " + result;
     }
 
     public static void main(String[] args) {
-        assert play(Map.of("T3", REFUSED), false).equals("T1 T2 T3 C2 C1");
-        assert play(Map.of("T2", UNKNOWN), false).equals("T1 T2 T2 T3 T4");
-        assert play(Map.of("T2", UNKNOWN), true).equals("T1 T2 C2 C1");
-        assert play(Map.of("T3", UNKNOWN), true).equals("T1 T2 T3 T3 T4");
-        assert play(Map.of("T4", REFUSED), true).equals("T1 T2 T3 T4 T4");
-        assert play(Map.of("T2", REFUSED, "C1", UNKNOWN), true).equals("T1 T2 C1 C1");
+        assert play(Map.of("T1", REFUSED), false).equals("T1 ROLLED_BACK");
+        assert play(Map.of("T3", REFUSED), false).equals("T1 T2 T3 C2 C1 ROLLED_BACK");
+        assert play(Map.of("T2", UNKNOWN), false).equals("T1 T2 T2 T3 T4 COMPLETED");
+        assert play(Map.of("T2", UNKNOWN), true).equals("T1 T2 C2 C1 ROLLED_BACK");
+        assert play(Map.of("T3", UNKNOWN), true).equals("T1 T2 T3 T3 T4 COMPLETED");
+        assert play(Map.of("T4", REFUSED), true).equals("T1 T2 T3 T4 T4 COMPLETED");
+        assert play(Map.of("T2", REFUSED, "C1", UNKNOWN), true).equals("T1 T2 C1 C1 ROLLED_BACK");
     }
 }
