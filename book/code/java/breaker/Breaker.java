@@ -16,7 +16,7 @@ public final class Breaker {
         this.rest = rest;
     }
 
-    /** A ticket for one call, or empty. Record each ticket once, also after a timeout. */
+    /** A ticket for one call, or empty. End each ticket once, with record or cancel. */
     public synchronized OptionalLong allow(long now) {
         if (failures >= limit) {
             if (probing || now - openedAt < rest) {
@@ -36,6 +36,13 @@ public final class Breaker {
         if (failures >= limit) {
             openedAt = now;
             epoch++;
+        }
+    }
+
+    /** For a call that its own caller gave up: neither good nor bad. A timeout is bad. */
+    public synchronized void cancel(long ticket) {
+        if (ticket == epoch) {
+            probing = false; // if it was the probe, the next call takes its place
         }
     }
 }

@@ -20,5 +20,19 @@ public final class BreakerTest {
         assert !call(breaker, true, 200) : "one probe at a time";
         breaker.record(probe, true, 201);
         assert call(breaker, false, 201) && call(breaker, true, 201) : "a good probe closes it";
+        cancelledCallsDoNotCount();
+    }
+
+    private static void cancelledCallsDoNotCount() {
+        var breaker = new Breaker(2, 100);
+        long late = breaker.allow(0).orElseThrow();
+        call(breaker, false, 0);
+        breaker.cancel(breaker.allow(0).orElseThrow());
+        assert call(breaker, false, 0) : "a cancelled call is no failure";
+        assert !call(breaker, true, 99) : "a cancelled call does not end a streak";
+        breaker.cancel(breaker.allow(100).orElseThrow());
+        assert breaker.allow(100).isPresent() : "the next call replaces a cancelled probe";
+        breaker.cancel(late);
+        assert !call(breaker, true, 100) : "a late cancellation admits no second probe";
     }
 }
