@@ -1,0 +1,114 @@
+package crdt
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// checkLaws merges the states that three replicas reach by random changes and merges.
+func checkLaws[T State[T]](t *testing.T, change func(*rand.Rand, string, T) T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var replicas [3]T
+	for range 200 {
+		i := random.IntN(3)
+		replicas[i] = change(random, strconv.Itoa(i), replicas[i])
+		if random.IntN(3) == 0 {
+			replicas[i] = replicas[i].Merge(replicas[random.IntN(3)])
+		}
+		a, b, c := replicas[i], replicas[(i+1)%3], replicas[(i+2)%3]
+		for law, sides := range map[string][2]T{
+			"commutative": {a.Merge(b), b.Merge(a)},
+			"associative": {a.Merge(b).Merge(c), a.Merge(b.Merge(c))},
+			"idempotent":  {a.Merge(a), a},
+		} {
+			if !reflect.DeepEqual(sides[0], sides[1]) {
+				t.Fatalf("not %s: %v", law, sides)
+			}
+		}
+	}
+}
+
+func TestMergesObeyTheThreeLaws(t *testing.T) {
+	checkLaws(t, func(random *rand.Rand, id string, c Counter) Counter {
+		return c.Add(id, random.Int64N(9)-4)
+	})
+	checkLaws(t, func(random *rand.Rand, id string, s Set) Set {
+		item := strconv.Itoa(random.IntN(3))
+		if random.IntN(2) == 0 {
+			return s.Remove(item)
+		}
+		return s.Add(id, item)
+	})
+}
+
+func TestARemovalCoversOnlyWhatItHasSeen(t *testing.T) {
+	both := Set{}.Add("n1", "kettle").Add("n1", "mug")
+	merged := both.Remove("kettle").Remove("mug").Merge(both.Add("n2", "mug"))
+	if !slices.Equal(merged.Items(), []string{"mug"}) || len(both.Items()) != 2 {
+		t.Fatalf("merged to %v, from %v", merged, both)
+	}
+}
+
+func TestAReplicaKeepsItsIdentityOnlyWithItsState(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "state")
+	sell := func(amount int64) Counter {
+		r, err := Open[Counter](path)
+		if err == nil {
+			err = r.Update(func(id string, c Counter) Counter { return c.Add(id, amount) })
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.State()
+	}
+	sell(6)
+	before := sell(-1)
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	if merged := before.Merge(sell(3)); merged.Value() != 8 || len(merged) != 2 {
+		t.Fatalf("merged to %v", merged)
+	}
+}
+
+func TestFollowOutlastsAPeerThatHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, err := Open[Counter](filepath.Join(t.TempDir(), "state"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 3500*time.Millisecond)
+		defer cancel()
+		pulls := 0
+		Follow(ctx, r, func(ctx context.Context) (Counter, error) {
+			if pulls++; pulls == 1 {
+				<-ctx.Done()
+				return nil, errors.New("no answer")
+			}
+			return Counter{}.Add("n2", 2), nil
+		}, time.Second)
+		if pulls != 4 || r.State().Value() != 2 {
+			t.Fatalf("%d pulls gave %v", pulls, r.State())
+		}
+	})
+}
+
+func BenchmarkMergeSetsOf100(b *testing.B) {
+	var ours, theirs Set
+	for i := range 100 {
+		ours = ours.Add("n1", strconv.Itoa(i))
+		theirs = theirs.Add("n2", strconv.Itoa(i+50))
+	}
+	for b.Loop() {
+		ours.Merge(theirs)
+	}
+}

@@ -1,0 +1,132 @@
+package crdt
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+)
+
+// A State has a merge that is commutative, associative and idempotent, and changes neither side.
+// It must survive a round trip through JSON.
+type State[T any] interface {
+	Merge(T) T
+}
+
+// A Replica keeps a state in a file. Nobody sees a change before it is on the disk.
+type Replica[T State[T]] struct {
+	path string
+
+	mu      sync.Mutex
+	current saved[T]
+	encoded []byte // what the file has
+}
+
+// The identity lies in the same file as the state, so a replica that loses one loses both.
+type saved[T any] struct {
+	ID    string
+	State T
+}
+
+// Open recovers a replica from its file. Without one, it begins under a new identity.
+// Never start one from a backup or a copy: it would use the numbers of its lost updates again.
+func Open[T State[T]](path string) (*Replica[T], error) {
+	r := &Replica[T]{path: path, current: saved[T]{ID: rand.Text()}}
+	data, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(data, &r.current)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("load %s: %w", path, err)
+	}
+	// The last process may have been killed before its last sync, so this one saves again.
+	if err := r.Update(func(_ string, state T) T { return state }); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// State returns the current state, which the caller must not change.
+func (r *Replica[T]) State() T {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.current.State
+}
+
+// Update replaces the state with the result of change, which gets this replica's identity.
+// After an error the change may still appear, at the next start.
+func (r *Replica[T]) Update(change func(id string, state T) T) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	next := saved[T]{r.current.ID, change(r.current.ID, r.current.State)}
+	encoded, err := json.Marshal(next)
+	if err != nil || bytes.Equal(encoded, r.encoded) {
+		return err
+	}
+	if err := replace(r.path, encoded); err != nil {
+		return fmt.Errorf("save %s: %w", r.path, err)
+	}
+	r.current = next
+	r.encoded = encoded
+	return nil
+}
+
+// An Updater is a Replica, or something else that keeps a state.
+type Updater[T any] interface {
+	Update(change func(id string, state T) T) error
+}
+
+// Pull merges the state of one peer.
+func Pull[T State[T]](
+	ctx context.Context, into Updater[T], peer func(context.Context) (T, error),
+) error {
+	theirs, err := peer(ctx)
+	if err != nil {
+		return fmt.Errorf("ask a peer: %w", err)
+	}
+	return into.Update(func(_ string, ours T) T { return ours.Merge(theirs) })
+}
+
+// Follow is anti-entropy: it pulls from one peer in each interval, until ctx ends. It remembers
+// nothing between two pulls, since the next whole state makes up for any that was lost.
+func Follow[T State[T]](
+	ctx context.Context, into Updater[T], peer func(context.Context) (T, error),
+	interval time.Duration,
+) {
+	for ctx.Err() == nil {
+		round, cancel := context.WithTimeout(ctx, interval)
+		if err := Pull(round, into, peer); err != nil && ctx.Err() == nil {
+			slog.Warn("anti-entropy will try again", "err", err)
+		}
+		<-round.Done()
+		cancel()
+	}
+}
+
+// replace leaves either the old file or the new one, whenever the power fails.
+func replace(path string, data []byte) error {
+	draft, err := os.Create(path + ".new")
+	if err != nil {
+		return err
+	}
+	_, err = draft.Write(data)
+	if err := errors.Join(err, draft.Sync(), draft.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(draft.Name(), path); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}

@@ -1,0 +1,62 @@
+package crdt
+
+import (
+	"maps"
+	"slices"
+)
+
+// Dots name additions: for each replica, the number of one of its additions.
+type Dots map[string]int
+
+// A Set is an observed-remove set. An addition wins over a removal that did not know of it.
+type Set struct {
+	Present map[string]Dots // for each item, the additions that keep it in the set
+	Seen    Dots            // for each replica, all its additions up to this one are known
+}
+
+// Add puts the item in under a new dot, which replaces those that it had.
+func (s Set) Add(id, item string) Set {
+	next := s.Remove(item)
+	next.Seen[id]++
+	next.Present[item] = Dots{id: next.Seen[id]}
+	return next
+}
+
+// Remove takes the item out. Its dots stay among the seen ones, which needs no further space.
+func (s Set) Remove(item string) Set {
+	next := Set{map[string]Dots{}, Dots{}}
+	maps.Copy(next.Present, s.Present)
+	maps.Copy(next.Seen, s.Seen)
+	delete(next.Present, item)
+	return next
+}
+
+// Merge keeps each addition unless one side has seen it and no longer has it.
+func (s Set) Merge(other Set) Set {
+	merged := Set{map[string]Dots{}, Dots{}}
+	merged.take(s, other)
+	merged.take(other, s)
+	return merged
+}
+
+func (s Set) take(from, other Set) {
+	for item, dots := range from.Present {
+		for id, number := range dots {
+			if number <= other.Seen[id] && other.Present[item][id] != number {
+				continue // the other side has removed or replaced it
+			}
+			if s.Present[item] == nil {
+				s.Present[item] = Dots{}
+			}
+			s.Present[item][id] = number
+		}
+	}
+	for id, number := range from.Seen {
+		s.Seen[id] = max(s.Seen[id], number)
+	}
+}
+
+// Items returns the items in their alphabetical order.
+func (s Set) Items() []string {
+	return slices.Sorted(maps.Keys(s.Present))
+}
