@@ -1,7 +1,12 @@
 package timeout;
 
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** When the caller gives up. All times are readings of System.nanoTime(). */
@@ -18,14 +23,20 @@ public record Deadline(long at) {
         return new Deadline(now + left);
     }
 
-    /** Gives a call what is left, and tells the next service. */
-    public HttpRequest.Builder pass(HttpRequest.Builder call, long now)
-            throws TimeoutException {
+    /** Tells the next service what is left, and waits no longer for its whole answer. */
+    public HttpResponse<String> send(HttpClient client, HttpRequest.Builder call, long now)
+            throws TimeoutException, ExecutionException, InterruptedException {
         long left = Duration.ofNanos(at - now).toMillis();
         if (left <= 0) {
             throw new TimeoutException("no time left");
         }
-        return call.timeout(Duration.ofMillis(left))
-                .setHeader(HEADER, Long.toString(left));
+        var request = call.setHeader(HEADER, Long.toString(left)).build();
+        // Before Java 26, a request's own timeout ends when the headers arrive.
+        var answer = client.sendAsync(request, BodyHandlers.ofString());
+        try {
+            return answer.get(left, TimeUnit.MILLISECONDS);
+        } finally {
+            answer.cancel(true); // aborts the exchange, unless it is complete
+        }
     }
 }
