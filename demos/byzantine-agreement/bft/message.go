@@ -1,0 +1,50 @@
+package bft
+
+import (
+	"crypto/ed25519"
+	"fmt"
+)
+
+// A Step is a part of a round, and the kind of the message that is sent in it.
+type Step int
+
+const (
+	pause Step = iota // between a commit and the next height
+	Propose
+	Prevote
+	Precommit
+)
+
+// A Message is a signed proposal or vote. Anyone may pass it on.
+type Message struct {
+	From   int    `json:"from"`
+	Height int    `json:"height"`
+	Round  int    `json:"round"`
+	Step   Step   `json:"step"`
+	Block  string `json:"block"` // "" is a vote for nil
+	// PolkaRound is the earlier round in which a proposed block has had a polka, or 0.
+	PolkaRound int    `json:"polkaRound,omitempty"`
+	Signature  []byte `json:"signature"`
+}
+
+// signed covers every field, so that a vote cannot be reused for another step or round.
+func (m Message) signed() []byte {
+	return fmt.Appendf(nil, "bft %d %d %d %d %d %q",
+		m.From, m.Height, m.Round, m.Step, m.PolkaRound, m.Block)
+}
+
+func (m Message) isSignedBy(validators []ed25519.PublicKey) bool {
+	return 0 <= m.From && m.From < len(validators) &&
+		ed25519.Verify(validators[m.From], m.signed(), m.Signature)
+}
+
+// signers counts validators and not messages, since a liar can send as many as it likes.
+func signers(messages []Message, matches func(Message) bool) int {
+	distinct := map[int]bool{}
+	for _, m := range messages {
+		if matches(m) {
+			distinct[m.From] = true
+		}
+	}
+	return len(distinct)
+}

@@ -1,0 +1,102 @@
+package lock
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+)
+
+// ErrFenced means that a later holder has used the Store. Take the lock again, and start over.
+var ErrFenced = errors.New("a later holder has been here")
+
+// A Store keeps one value in a file, and shuts out all holders before the latest that it has seen.
+// It needs no clock, and never asks Redis. Only one process may use the file.
+type Store[T any] struct {
+	mu    sync.Mutex
+	path  string
+	state fenced[T]
+}
+
+type fenced[T any] struct {
+	Fence int64 `json:"fence"` // the largest token so far
+	Value T     `json:"value"`
+}
+
+// OpenStore reads the file, or makes it with the zero value.
+func OpenStore[T any](path string) (*Store[T], error) {
+	s := &Store[T]{path: path}
+	content, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(content, &s.state)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	if err := s.admit(s.state); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Read records its token too. Otherwise an earlier holder could still write between this holder's
+// read and its write, and would be overwritten.
+func (s *Store[T]) Read(token int64) (T, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.admit(fenced[T]{token, s.state.Value}); err != nil {
+		var none T
+		return none, err
+	}
+	return s.state.Value, nil
+}
+
+// Write checks the token and sets the value in one step.
+func (s *Store[T]) Write(token int64, value T) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.admit(fenced[T]{token, value})
+}
+
+// admit accepts an equal token, because a holder sends several requests in its turn.
+func (s *Store[T]) admit(next fenced[T]) error {
+	if next.Fence < s.state.Fence {
+		return fmt.Errorf("%w: token %d is older than %d", ErrFenced, next.Fence, s.state.Fence)
+	}
+	// A Store that forgot its fence in a restart would let an old holder in again.
+	if err := save(s.path, next); err != nil {
+		return fmt.Errorf("save %s: %w", s.path, err)
+	}
+	s.state = next
+	return nil
+}
+
+// Peek returns the value to someone who only looks, and will not write what it computes from it.
+func (s *Store[T]) Peek() T {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.Value
+}
+
+// save replaces the file, so that a power failure leaves either the old or the new one.
+func save(path string, state any) error {
+	file, err := os.Create(path + ".new")
+	if err != nil {
+		return err
+	}
+	err = errors.Join(json.NewEncoder(file).Encode(state), file.Sync(), file.Close())
+	if err != nil {
+		return err
+	}
+	if err := os.Rename(file.Name(), path); err != nil {
+		return err
+	}
+	folder, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	return errors.Join(folder.Sync(), folder.Close())
+}

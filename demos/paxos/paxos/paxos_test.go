@@ -1,0 +1,97 @@
+package paxos
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func open(t testing.TB, folder string) *Acceptor {
+	acceptor, err := OpenAcceptor(folder)
+	must(t, err)
+	return acceptor
+}
+
+func accept(t testing.TB, a *Acceptor, round uint64, value string) State {
+	state, err := a.Handle(t.Context(), Request{"x", Ballot{round, "old"}, true, value})
+	must(t, err)
+	return state
+}
+
+func silent(ctx context.Context, _ Request) (State, error) {
+	<-ctx.Done()
+	return State{}, ctx.Err()
+}
+
+func TestTheVoteWithTheHighestBallotIsAdopted(t *testing.T) {
+	for _, rounds := range [][2]uint64{{1, 7}, {7, 1}} {
+		synctest.Test(t, func(t *testing.T) {
+			local, other := open(t, t.TempDir()), open(t, t.TempDir())
+			accept(t, local, rounds[0], fmt.Sprint("from ", rounds[0]))
+			accept(t, other, rounds[1], fmt.Sprint("from ", rounds[1]))
+			p, _ := NewProposer("p", local, []Peer{other.Handle, silent}, time.Second)
+			if chosen, err := p.Propose(t.Context(), "x", "mine"); chosen != "from 7" {
+				t.Errorf("got %q, %v", chosen, err)
+			}
+			time.Sleep(time.Second) // The calls of the silent acceptor end.
+		})
+	}
+}
+
+func TestAMinorityChoosesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, _ := NewProposer("p", open(t, t.TempDir()), []Peer{silent}, time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		if chosen, err := p.Propose(ctx, "x", "A"); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %q, %v", chosen, err)
+		}
+		time.Sleep(time.Second)
+	})
+}
+
+func TestAVoteIsAPromiseThatSurvivesARestart(t *testing.T) {
+	folder := t.TempDir()
+	accept(t, open(t, folder), 2, "B")
+	if state := accept(t, open(t, folder), 1, "A"); state.Value != "B" {
+		t.Fatalf("a lower ballot has left %+v", state)
+	}
+}
+
+func TestNoBallotIsUsedTwice(t *testing.T) {
+	folder := t.TempDir()
+	first, _ := open(t, folder).nextBallot("x", "p", 0)
+	second, err := open(t, folder).nextBallot("x", "p", 0)
+	if err != nil || second.Compare(first) <= 0 {
+		t.Fatalf("got %v after %v, %v", second, first, err)
+	}
+}
+
+func TestADamagedAcceptorDoesNotVote(t *testing.T) {
+	a := open(t, t.TempDir())
+	must(t, os.WriteFile(a.path("x"), nil, 0o600))
+	if state, err := a.Handle(t.Context(), Request{Name: "x", Ballot: Ballot{1, "p"}}); err == nil {
+		t.Fatalf("got %+v", state)
+	}
+}
+
+// BenchmarkPropose has two acceptors and no network, and so measures mostly the disk.
+func BenchmarkPropose(b *testing.B) {
+	others := []Peer{open(b, b.TempDir()).Handle}
+	p, _ := NewProposer("p", open(b, b.TempDir()), others, time.Minute)
+	for i := 0; b.Loop(); i++ {
+		_, err := p.Propose(b.Context(), fmt.Sprint(i), "A")
+		must(b, err)
+	}
+}
