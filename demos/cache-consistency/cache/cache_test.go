@@ -1,0 +1,106 @@
+package cache
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"demos/kit/postgres"
+	"demos/kit/redis"
+)
+
+// open returns a cache, and a key that nobody else uses.
+func open(t testing.TB) (*Cache, string) {
+	db, drop, err := postgres.Scratch(t.Context(), Table)
+	must(t, err)
+	t.Cleanup(drop)
+	client, err := redis.Open(t.Context(), redis.URL())
+	must(t, err)
+	key := rand.Text()
+	t.Cleanup(func() {
+		client.Del(context.Background(), key)
+		client.Close()
+	})
+	c, err := New(db, client, time.Hour, time.Minute)
+	must(t, err)
+	return c, key
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func noChange(pgx.Tx) error { return nil }
+
+// expect reads the key while the database has the value inDatabase.
+func expect(t testing.TB, c *Cache, key, inDatabase, want string) {
+	t.Helper()
+	load := func(context.Context) (string, error) { return inDatabase, nil }
+	if got, err := c.Get(t.Context(), key, load); err != nil || got != want {
+		t.Fatalf("got %q, %v, want %q", got, err, want)
+	}
+}
+
+func TestACopyStaysUntilAWriteOrItsTTL(t *testing.T) {
+	c, key := open(t)
+	expect(t, c, key, "$10", "$10")
+	expect(t, c, key, "$12", "$10")
+	if ttl := c.redis.TTL(t.Context(), key).Val(); ttl < 50*time.Minute || ttl > 66*time.Minute {
+		t.Fatalf("the TTL is %v", ttl)
+	}
+	must(t, c.Write(t.Context(), key, noChange))
+	expect(t, c, key, "$12", "$12")
+}
+
+func TestTheValueOfASlowReaderIsRejected(t *testing.T) {
+	c, key := open(t)
+	_, err := c.Get(t.Context(), key, func(ctx context.Context) (string, error) {
+		return "$10", c.Write(ctx, key, noChange)
+	})
+	must(t, err)
+	expect(t, c, key, "$12", "$12")
+}
+
+func TestADeadReadersLeaseBlocksOnlyTheStoring(t *testing.T) {
+	c, key := open(t)
+	must(t, c.redis.Set(t.Context(), key, leasePrefix+"dead", time.Minute).Err())
+	expect(t, c, key, "$10", "$10")
+	expect(t, c, key, "$12", "$12")
+}
+
+func TestFlushMakesALostDeleteOnce(t *testing.T) {
+	c, key := open(t)
+	expect(t, c, key, "$10", "$10")
+	closed, err := redis.Open(t.Context(), redis.URL())
+	must(t, errors.Join(err, closed.Close()))
+	cutOff := *c
+	cutOff.redis = closed
+	if cutOff.Write(t.Context(), key, noChange) == nil || cutOff.Flush(t.Context()) == nil {
+		t.Fatal("a delete has succeeded without Redis")
+	}
+	expect(t, c, key, "$12", "$10")
+	must(t, c.Flush(t.Context()))
+	expect(t, c, key, "$12", "$12")
+	must(t, c.Flush(t.Context()))
+	expect(t, c, key, "$15", "$12")
+}
+
+func TestATTLIsRequired(t *testing.T) {
+	if _, err := New(nil, nil, 0, time.Second); err == nil {
+		t.Fatal("a TTL of 0 was accepted")
+	}
+}
+
+func BenchmarkHit(b *testing.B) {
+	c, key := open(b)
+	for b.Loop() {
+		expect(b, c, key, "$10", "$10")
+	}
+}

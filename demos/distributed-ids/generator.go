@@ -1,0 +1,60 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"demos/distributed-ids/snowflake"
+	"demos/kit"
+)
+
+// An answer also tells a monitor the generator's clock, and whether it has restarted.
+type answer struct {
+	ID    snowflake.ID `json:"id,string"`
+	Clock int64        `json:"clock"` // as a timestamp
+	First bool         `json:"first"` // is true for the first ID of a process
+}
+
+func runGenerator(ctx context.Context) error {
+	handler, err := start(ctx, *folder, time.Now)
+	if err != nil {
+		return err
+	}
+	return kit.Serve(ctx, *listen, handler)
+}
+
+// start does what a new process does.
+func start(ctx context.Context, folder string, now func() time.Time) (http.Handler, error) {
+	if _, err := os.ReadDir(folder); err != nil {
+		return nil, fmt.Errorf("choose another folder with -data: %w", err)
+	}
+	path := filepath.Join(folder, fmt.Sprintf("worker-%d.mark", *worker))
+	var store snowflake.Store = snowflake.File(path)
+	if *noMark {
+		store = noStore{}
+	}
+	generator, err := snowflake.New(ctx, *worker, store, now)
+	if err != nil {
+		return nil, err
+	}
+	next := generator.Next
+	if *trustClock {
+		next = (&trustingGenerator{worker: *worker, now: now}).Next
+	}
+
+	var hasIssued atomic.Bool
+	mux := http.NewServeMux()
+	mux.Handle("POST /ids", kit.Handler(func(r *http.Request) (any, error) {
+		id, err := next(r.Context())
+		if err != nil {
+			return nil, err
+		}
+		return answer{id, now().UnixMilli() - snowflake.Epoch, !hasIssued.Swap(true)}, nil
+	}))
+	return mux, nil
+}

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"demos/kit"
+	"demos/quorums/quorum"
+)
+
+type node struct {
+	store       *quorum.Store
+	coordinator *quorum.Coordinator
+}
+
+func runNode(ctx context.Context) error {
+	n, err := newNode(*data, *listen, strings.Split(*nodes, ","), *timeout)
+	if err != nil {
+		return err
+	}
+	defer n.coordinator.Wait()
+	return kit.Serve(ctx, *listen, n.routes())
+}
+
+func newNode(dir, self string, all []string, timeout time.Duration) (node, error) {
+	// A node that is named twice would count twice towards a quorum.
+	distinct := slices.Compact(slices.Sorted(slices.Values(all)))
+	if !slices.Contains(all, self) || len(distinct) != len(all) {
+		return node{}, fmt.Errorf("-nodes must name %s, and no node twice", self)
+	}
+	store, err := quorum.Open(dir)
+	if err != nil {
+		return node{}, err
+	}
+	replicas := []quorum.Replica{store}
+	for _, address := range all {
+		if address != self {
+			replicas = append(replicas, remote(address))
+		}
+	}
+	coordinator, err := quorum.New(replicas, *readQuorum, *writeQuorum, timeout)
+	return node{store, coordinator}, err
+}
+
+func (n node) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("GET /values/{key}", kit.Handler(func(r *http.Request) (any, error) {
+		version, err := n.read(r.Context(), r.PathValue("key"))
+		return version.Value, err
+	}))
+	mux.Handle("PUT /values/{key}", kit.Handler(func(r *http.Request) (any, error) {
+		value, err := kit.Body[string](r)
+		if err != nil {
+			return nil, err
+		}
+		return "stored", n.coordinator.Write(r.Context(), r.PathValue("key"), value)
+	}))
+	mux.Handle("POST /replica/{key}", kit.Handler(func(r *http.Request) (any, error) {
+		version, err := kit.Body[quorum.Version](r)
+		if err != nil {
+			return nil, err
+		}
+		return n.store.Offer(r.Context(), r.PathValue("key"), version)
+	}))
+	return mux
+}
+
+func (n node) read(ctx context.Context, key string) (quorum.Version, error) {
+	if *noWriteBack {
+		// The mistake: the newest answer may be on one replica only, so the next read can miss it.
+		version, _, err := n.coordinator.Peek(ctx, key)
+		return version, err
+	}
+	version, err := n.coordinator.Read(ctx, key)
+	if *answerAlone && errors.Is(err, quorum.ErrNoQuorum) {
+		// The mistake: this hides the error, but the majority may have confirmed newer writes.
+		return n.store.Offer(ctx, key, quorum.Version{})
+	}
+	return version, err
+}
+
+// remote is the replica at this address.
+type remote string
+
+func (r remote) Offer(ctx context.Context, key string, v quorum.Version) (quorum.Version, error) {
+	var stored quorum.Version
+	address := "http://" + string(r) + "/replica/" + url.PathEscape(key)
+	err := kit.Client{}.Call(ctx, "POST", address, v, &stored)
+	return stored, err
+}

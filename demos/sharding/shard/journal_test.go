@@ -1,0 +1,35 @@
+package shard
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAJournalDropsATornEndButRefusesOtherDamage(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "journal")
+	one, two := frame([]byte("1")), frame([]byte("2"))
+	must(t, os.WriteFile(path, slices.Concat(one, two[:len(two)-1]), 0o600))
+	var got []int
+	for range 2 {
+		j, err := openJournal(path, func(n int) { got = append(got, n) })
+		must(t, err)
+		must(t, j.add(3))
+		must(t, j.file.Close())
+	}
+	if !slices.Equal(got, []int{1, 1, 3}) {
+		t.Fatalf("two replays gave %v", got)
+	}
+	must(t, os.WriteFile(path, slices.Concat(one[1:], two), 0o600))
+	if _, err := openJournal(path, func(int) {}); err == nil {
+		t.Fatal("a damaged first line was accepted")
+	}
+}
