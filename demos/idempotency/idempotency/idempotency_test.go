@@ -1,0 +1,103 @@
+package idempotency_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"demos/idempotency/idempotency"
+	"demos/kit/postgres"
+)
+
+// A counter answers with the number of its effects. The body "fail" fails after the effect.
+type counter struct {
+	db *pgxpool.Pool
+}
+
+func open(t testing.TB) counter {
+	const tables = idempotency.Table + "CREATE TABLE effects AS SELECT 0 AS count"
+	db, drop, err := postgres.Scratch(t.Context(), tables)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(drop)
+	return counter{db}
+}
+
+func count(r *http.Request, body []byte, tx pgx.Tx) (idempotency.Response, error) {
+	var effects int
+	const update = "UPDATE effects SET count = count + 1 RETURNING count"
+	err := tx.QueryRow(r.Context(), update).Scan(&effects)
+	if string(body) == "fail" {
+		err = errors.New("broken")
+	}
+	return idempotency.Response{Status: http.StatusCreated, Body: fmt.Append(nil, effects)}, err
+}
+
+// expect sends a request. want is the beginning of the answer's status and body.
+func (c counter) expect(t testing.TB, caller, key, path, body, want string) {
+	t.Helper()
+	request := httptest.NewRequest("POST", path, strings.NewReader(body))
+	request.Header.Set("Idempotency-Key", key)
+	answer := httptest.NewRecorder()
+	who := func(*http.Request) string { return caller }
+	idempotency.Handler(c.db, who, count).ServeHTTP(answer, request)
+	if got := fmt.Sprint(answer.Code, " ", answer.Body); !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestConcurrentCopiesHaveOneEffectAndOneResponse(t *testing.T) {
+	c := open(t)
+	var copies sync.WaitGroup
+	for range 8 {
+		copies.Go(func() { c.expect(t, "c1", "k1", "/", "a", "201 1") })
+	}
+	copies.Wait()
+	c.expect(t, "c1", "k2", "/", "a", "201 2")
+	c.expect(t, "c1", "k1", "/", "a", "201 1")
+}
+
+func TestAKeyBelongsToOneRequestOfOneCaller(t *testing.T) {
+	c := open(t)
+	c.expect(t, "c1", "k1", "/", "a", "201 1")
+	c.expect(t, "c1", "k1", "/", "b", "422")
+	c.expect(t, "c1", "k1", "/other", "a", "422")
+	c.expect(t, "c2", "k1", "/", "a", "201 2")
+}
+
+func TestAFailureLeavesNeitherKeyNorEffect(t *testing.T) {
+	c := open(t)
+	c.expect(t, "c1", "k1", "/", "fail", "503")
+	for _, key := range []string{"", "\xff", strings.Repeat("k", 256)} {
+		c.expect(t, "c1", key, "/", "a", "400")
+	}
+	c.expect(t, "c1", "k1", "/", "a", "201 1")
+}
+
+func TestOnlyOldKeysExpire(t *testing.T) {
+	c := open(t)
+	c.expect(t, "c1", "k1", "/", "a", "201 1")
+	// The first round deletes the key, and the second keeps the new one.
+	for _, retention := range []time.Duration{0, time.Hour} {
+		if err := idempotency.Expire(t.Context(), c.db, retention); err != nil {
+			t.Fatal(err)
+		}
+		c.expect(t, "c1", "k1", "/", "a", "201 2")
+	}
+}
+
+func BenchmarkNewKey(b *testing.B) {
+	c := open(b)
+	for key := 0; b.Loop(); key++ {
+		c.expect(b, "c1", fmt.Sprint(key), "/", "a", "201")
+	}
+}

@@ -1,0 +1,120 @@
+package saga
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// Table is what the orchestrator's database needs.
+const Table = `CREATE TABLE sagas (
+	id      text        PRIMARY KEY,
+	input   jsonb       NOT NULL,
+	status  text        NOT NULL DEFAULT 'running',
+	step    int         NOT NULL DEFAULT 0,
+	started timestamptz NOT NULL,
+	claimed timestamptz NOT NULL DEFAULT now()
+);
+CREATE INDEX ON sagas (claimed) WHERE status IN ('running', 'undoing');`
+
+const batchSize = 10
+
+// Start saves a new saga, which will then end even if the caller crashes. If the id is known
+// already, Start changes nothing, so a request that starts a saga can be repeated.
+func (o *Orchestrator) Start(ctx context.Context, id string, input any) error {
+	encoded, err := json.Marshal(input)
+	if err != nil {
+		return fmt.Errorf("encode the input of saga %s: %w", id, err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
+	defer cancel()
+	_, err = o.db.Exec(ctx, `INSERT INTO sagas (id, input, started) VALUES ($1, $2, $3)
+		ON CONFLICT DO NOTHING`, id, encoded, time.Now())
+	if err != nil {
+		return fmt.Errorf("start saga %s: %w", id, err)
+	}
+	return nil
+}
+
+type row struct {
+	position
+	input   []byte
+	started time.Time
+}
+
+func (o *Orchestrator) load(ctx context.Context, id string) (row, error) {
+	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
+	defer cancel()
+	var r row
+	err := o.db.QueryRow(ctx, "SELECT status, step, input, started FROM sagas WHERE id = $1", id).
+		Scan(&r.status, &r.step, &r.input, &r.started)
+	if err != nil {
+		return r, fmt.Errorf("load saga %s: %w", id, err)
+	}
+	isMissing := r.status == Running && r.step >= len(o.config.Steps)
+	if isMissing || r.status == Undoing && r.step >= o.pivot {
+		return r, fmt.Errorf("saga %s was started with other steps", id)
+	}
+	return r, nil
+}
+
+// save moves a saga only if it is still where this worker found it. Otherwise a slow worker could
+// go forward after another has turned back. No position comes twice, so it needs no version.
+func (o *Orchestrator) save(ctx context.Context, id string, from, to position) error {
+	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
+	defer cancel()
+	tag, err := o.db.Exec(ctx, `UPDATE sagas SET status = $4, step = $5, claimed = now()
+		WHERE id = $1 AND status = $2 AND step = $3`,
+		id, from.status, from.step, to.status, to.step)
+	if err == nil && tag.RowsAffected() == 0 {
+		err = errors.New("another worker has moved it")
+	}
+	if err != nil {
+		return fmt.Errorf("save saga %s: %w", id, err)
+	}
+	return nil
+}
+
+// claim picks sagas that nobody has touched for a while. That only saves double work: it is save
+// that makes two workers on one saga safe.
+func (o *Orchestrator) claim(ctx context.Context) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
+	defer cancel()
+	rows, _ := o.db.Query(ctx, `UPDATE sagas SET claimed = now() WHERE id IN (
+		SELECT id FROM sagas
+		WHERE status IN ('running', 'undoing') AND claimed <= now() - $1::interval
+		ORDER BY claimed LIMIT $2 FOR UPDATE SKIP LOCKED
+	) RETURNING id`, o.config.Retry, batchSize)
+	return pgx.CollectRows(rows, pgx.RowTo[string])
+}
+
+// Run is the worker: it resumes unfinished sagas until ctx ends.
+func (o *Orchestrator) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		ids, err := o.claim(ctx)
+		if err != nil && ctx.Err() == nil {
+			slog.Warn("cannot look for unfinished sagas", "err", err)
+		}
+		var batch sync.WaitGroup
+		for _, id := range ids {
+			batch.Go(func() {
+				if _, err := o.Resume(ctx, id); err != nil && ctx.Err() == nil {
+					slog.Warn("a saga is still unfinished", "err", err)
+				}
+			})
+		}
+		batch.Wait()
+		if len(ids) < batchSize {
+			select {
+			case <-ctx.Done():
+			case <-time.After(o.config.Retry):
+			}
+		}
+	}
+}

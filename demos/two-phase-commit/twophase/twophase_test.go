@@ -1,0 +1,122 @@
+package twophase
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"demos/kit/postgres"
+)
+
+// open makes a coordinator whose participants a and b write to one table.
+func open(t testing.TB) *Coordinator {
+	db, drop, err := postgres.Scratch(t.Context(), Table+"CREATE TABLE effects ()")
+	must(t, err)
+	t.Cleanup(drop)
+	participants := map[string]*pgxpool.Pool{"a": db, "b": db}
+	c, err := New(Config{rand.Text(), db, participants, time.Minute})
+	must(t, err)
+	return c
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func insert(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, "INSERT INTO effects DEFAULT VALUES")
+	return err
+}
+
+// expect recovers, and then counts the effects, the prepared transactions and the log's rows.
+func expect(t *testing.T, c *Coordinator, want string) {
+	t.Helper()
+	must(t, c.Recover(t.Context()))
+	var effects, prepared, rows int
+	must(t, c.config.Log.QueryRow(t.Context(), `SELECT (SELECT count(*) FROM effects),
+		(SELECT count(*) FROM pg_prepared_xacts WHERE starts_with(gid, $1)),
+		(SELECT count(*) FROM decisions)`, c.config.Name).Scan(&effects, &prepared, &rows))
+	got := fmt.Sprintf("%d effects, %d prepared, %d rows", effects, prepared, rows)
+	if got != want {
+		t.Fatalf("got %s, want %s", got, want)
+	}
+}
+
+// age makes all transactions overdue.
+func age(t *testing.T, c *Coordinator) {
+	_, err := c.config.Log.Exec(t.Context(), "UPDATE decisions SET started = '2000-01-01'")
+	must(t, err)
+}
+
+func TestAllCommitOrNone(t *testing.T) {
+	c := open(t)
+	must(t, c.Do(t.Context(), Work{"a": insert, "b": insert}))
+	hidesFailure := func(ctx context.Context, tx pgx.Tx) error {
+		_, _ = tx.Exec(ctx, "SELECT 1 / 0")
+		return nil
+	}
+	for _, work := range []Work{{"a": insert, "b": hidesFailure}, {"a": insert, "c": insert}} {
+		if err := c.Do(t.Context(), work); err == nil || errors.Is(err, ErrUnknown) {
+			t.Fatalf("got %v, want an abort", err)
+		}
+	}
+	expect(t, c, "2 effects, 0 prepared, 2 rows")
+}
+
+func TestRecoveryWaitsForTheDecisionAndThenCommits(t *testing.T) {
+	c := open(t)
+	_, err := c.prepare(t.Context(), "t1", Work{"a": insert, "b": insert})
+	must(t, err)
+	expect(t, c, "0 effects, 2 prepared, 1 rows")
+	must(t, c.decide(t.Context(), "t1"))
+	must(t, c.finish(t.Context(), "a", "t1", true))
+	age(t, c)
+	expect(t, c, "2 effects, 0 prepared, 0 rows")
+}
+
+func TestALatePrepareIsAbortedAndItsCoordinatorCannotCommit(t *testing.T) {
+	c := open(t)
+	late := func(ctx context.Context, tx pgx.Tx) error {
+		age(t, c)
+		expect(t, c, "0 effects, 0 prepared, 0 rows")
+		return insert(ctx, tx)
+	}
+	_, err := c.prepare(t.Context(), "t1", Work{"a": insert, "b": late})
+	must(t, err)
+	if err := c.decide(t.Context(), "t1"); err == nil || errors.Is(err, ErrUnknown) {
+		t.Errorf("got %v, want an abort", err)
+	}
+	expect(t, c, "0 effects, 0 prepared, 0 rows")
+}
+
+func TestACommitIsKeptWhileAParticipantIsDown(t *testing.T) {
+	c := open(t)
+	_, err := c.prepare(t.Context(), "t1", Work{"a": insert, "b": insert})
+	must(t, err)
+	must(t, c.decide(t.Context(), "t1"))
+	down, err := pgxpool.NewWithConfig(t.Context(), c.config.Log.Config())
+	must(t, err)
+	down.Close()
+	c.config.Participants["a"] = down
+	if c.Recover(t.Context()) == nil {
+		t.Error("the recovery reports no error")
+	}
+	c.config.Participants["a"] = c.config.Log
+	expect(t, c, "2 effects, 0 prepared, 0 rows")
+}
+
+func BenchmarkTwoParticipants(b *testing.B) {
+	c := open(b)
+	for b.Loop() {
+		must(b, c.Do(b.Context(), Work{"a": insert, "b": insert}))
+	}
+}
