@@ -1,0 +1,88 @@
+package repair
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+)
+
+// A Runbook repairs each target that fails several checks in a row. Use it from one goroutine.
+type Runbook struct {
+	Targets []string
+	// Check and Repair need timeouts. Repair must not retry, since the guard has allowed one try.
+	Check    func(ctx context.Context, target string) error
+	Repair   func(ctx context.Context, target string) error
+	Failures int           // how many checks in a row must fail
+	Cooldown time.Duration // how long a target is left alone after its repair
+	Guard    *Guard
+
+	failed   map[string]int
+	repaired map[string]time.Time
+}
+
+// An Outcome says what became of a repair that the runbook has asked for.
+type Outcome struct {
+	Target string
+	Err    error
+}
+
+// Run makes a round after each interval until ctx ends, and logs each outcome.
+func (r *Runbook) Run(ctx context.Context, interval time.Duration) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(interval):
+		}
+		for _, outcome := range r.Round(ctx) {
+			if outcome.Err != nil {
+				slog.Error("a person must look", "target", outcome.Target, "err", outcome.Err)
+			} else {
+				slog.Info("repaired", "target", outcome.Target)
+			}
+		}
+	}
+}
+
+// Round checks all targets at the same time, and then asks for the repairs that are due.
+func (r *Runbook) Round(ctx context.Context) (outcomes []Outcome) {
+	if r.failed == nil {
+		r.failed = map[string]int{}
+		r.repaired = map[string]time.Time{}
+	}
+	symptoms := make([]error, len(r.Targets))
+	var checks sync.WaitGroup
+	for index, target := range r.Targets {
+		if time.Since(r.repaired[target]) >= r.Cooldown {
+			checks.Go(func() { symptoms[index] = r.Check(ctx, target) })
+		}
+	}
+	checks.Wait()
+	for index, target := range r.Targets {
+		// A check that our own shutdown has cut off says nothing about the target.
+		if symptoms[index] == nil || ctx.Err() != nil {
+			delete(r.failed, target)
+			continue
+		}
+		if r.failed[target]++; r.failed[target] >= r.Failures {
+			outcomes = append(outcomes, Outcome{target, r.repair(ctx, target)})
+		}
+	}
+	return outcomes
+}
+
+func (r *Runbook) repair(ctx context.Context, target string) error {
+	if err := r.Guard.Allow(target); err != nil {
+		return err
+	}
+	// A repair that times out may have happened, so it counts, and its cooldown begins.
+	err := r.Repair(ctx, target)
+	delete(r.failed, target)
+	r.repaired[target] = time.Now()
+	if err != nil {
+		return fmt.Errorf("repair %s: %w", target, err)
+	}
+	return nil
+}

@@ -1,0 +1,7 @@
+module demos/configuration
+
+go 1.26.0
+
+require demos/kit v0.0.0
+
+replace demos/kit => ../kit

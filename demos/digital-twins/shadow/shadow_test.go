@@ -1,0 +1,65 @@
+package shadow_test
+
+import (
+	"errors"
+	"testing"
+
+	"demos/digital-twins/shadow"
+)
+
+type (
+	desired  = shadow.Desired[int]
+	reported = shadow.Reported[int]
+)
+
+func discard[S any](S) error { return nil }
+
+func TestACommandWinsOnlyIfItKnowsOfTheChangeByHand(t *testing.T) {
+	device := shadow.NewDevice(reported{}, discard)
+	if err := device.SetByHand(18); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		command     desired
+		want        int
+		isCancelled bool
+	}{
+		{desired{Value: 25, Version: 1}, 18, true},
+		{desired{Value: 23, Version: 3, ByHand: 1}, 23, false},
+		{desired{Value: 22, Version: 2, ByHand: 1}, 23, false},
+	} {
+		err := device.Apply(step.command)
+		got := device.State()
+		if err != nil || got.Value != step.want || got.Cancelled != step.isCancelled {
+			t.Fatalf("after %+v: %+v, error %v", step.command, got, err)
+		}
+	}
+}
+
+func TestTheTwinKeepsTheNewerReportAndTheFirstCommand(t *testing.T) {
+	twin := shadow.NewTwin(shadow.Shadow[int]{}, discard)
+	for _, report := range []reported{{Value: 22, Version: 2}, {Value: 21, Version: 1}} {
+		if _, err := twin.Report(report); err != nil || twin.State().Reported.Value != 22 {
+			t.Fatalf("after %+v: %+v, error %v", report, twin.State(), err)
+		}
+	}
+	first := twin.Desire(desired{Value: 25, Version: 1})
+	second := twin.Desire(desired{Value: 26, Version: 1})
+	if first != nil || !errors.Is(second, shadow.ErrConflict) {
+		t.Fatalf("got %v and %v", first, second)
+	}
+}
+
+func TestAChangeThatIsNotSavedIsNotSeen(t *testing.T) {
+	device := shadow.NewDevice(reported{}, func(reported) error { return errors.New("full") })
+	if err := device.SetByHand(18); err == nil || device.State() != (reported{}) {
+		t.Fatalf("has %+v, error %v", device.State(), err)
+	}
+}
+
+func BenchmarkApply(b *testing.B) {
+	device := shadow.NewDevice(reported{}, discard)
+	for version := int64(1); b.Loop(); version++ {
+		_ = device.Apply(desired{Value: 25, Version: version})
+	}
+}
