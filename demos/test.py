@@ -52,17 +52,26 @@ def run(demo: Path, command: list[str], statuses: tuple[int, ...] = (0,)) -> str
 
 
 def sweep(demo: Path, arguments: list[str], statuses: tuple[int, ...]) -> str:
-    """Runs a sweep that cannot continue an earlier one."""
+    """Runs a sweep, and keeps none of its files."""
     with tempfile.TemporaryDirectory() as out:
         return run(demo, [FAULTLAB, "sweep", *arguments, "--yes", "--out", out], statuses)
+
+
+def report_of(demo: Path, arguments: list[str]) -> str:
+    """Runs a README's sweep, and returns the lines of its report that matter."""
+    if "--fail-fast" in arguments:
+        *findings, verdict = SHOWN.findall(sweep(demo, arguments, (VIOLATED,)))
+        findings = [finding for finding in findings if finding.startswith("✗")]
+    else:
+        # If the right version fails, the other seeds would only delay the news.
+        *findings, verdict = SHOWN.findall(sweep(demo, [*arguments, "--fail-fast"], (PASSED,)))
+    return "".join(["...\n", *findings, "...\n", verdict])
 
 
 def output_of(demo: Path, words: list[str]) -> str:
     """What the README should show below a command."""
     if words[:2] == ["faultlab", "sweep"]:
-        report = sweep(demo, words[2:], (VIOLATED if "--fail-fast" in words else PASSED,))
-        *findings, verdict = SHOWN.findall(report)
-        return "".join(["...\n", *findings, "...\n", verdict])
+        return report_of(demo, words[2:])
     if words[0] == "faultlab":
         return run(demo, [FAULTLAB, *words[1:]])
     # The program is built already, and `go run` would link it again.
@@ -106,10 +115,10 @@ def check_examples(demo: Path, readme: str) -> None:
                 raise Failure(f"`{command}` does not print what README.md shows, but:\n{output}")
         elif "--fail-fast" in words:
             seeds.append(find_again(demo, words[2], shown))
-        elif shown.endswith("PASS: 200 seeds\n"):
+        elif shown.endswith(f"PASS: {words[-1]} seeds\n"):
             right_versions.append(words[2])
         else:
-            raise Failure(f"README.md does not show that `{command}` passes 200 seeds")
+            raise Failure(f"README.md does not show that `{command}` passes: use --record")
     if not seeds or not right_versions:
         raise Failure("README.md must show a sweep of a mistake, and one of the right version")
     for scenario in right_versions:

@@ -26,7 +26,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
-          cache-dependency-path: book/code/go-libraries/go.sum
+          cache-dependency-path: "**/go.sum"
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -11,6 +11,9 @@ import { groupBy } from './text.js';
  * @typedef {import('./pages.js').Catalogue} Catalogue
  */
 
+/** Their subjects need special hardware, so a program over sockets would only be another simulation. */
+const WITHOUT_DEMO = ['quantum-networks', 'spiking-networks'];
+
 /** The written words that a page shows. Headings, code and the labels inside pictures do not count. @param {Page} page */
 export function countWords(page) {
   const figures = figuresOf(page.markdown);
@@ -48,6 +51,7 @@ export function mistakesOf(page) {
       'a paragraph at the beginning of "See it fail"': !sections.get('See it fail')?.startsWith('`'),
       'a figure of runs with "cures"': figures.some(({ cures }) => cures?.length),
       'a block of code': page.markdown.includes('```code\n'),
+      'a block "demo"': page.markdown.includes('```demo\n') || WITHOUT_DEMO.includes(page.id),
       'a "story"': page.story,
       '"properties"': page.properties.length,
       'a [[practice]]': page.practice.length,

@@ -1,3 +1,0 @@
-module patterns
-
-go 1.19
