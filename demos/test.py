@@ -80,7 +80,7 @@ def output_of(demo: Path, words: list[str]) -> str:
 
 def find_again(demo: Path, scenario: str, shown: str) -> int:
     """Finds a mistake by the property that the README shows, and returns the seed."""
-    recorded = re.search(r"^✗ ([\w-]+):.*?--seed (\d+)", shown, re.MULTILINE | re.DOTALL)
+    recorded = re.search(r"^✗ ([\w-]+):.*?--seed\s+(\d+)", shown, re.MULTILINE | re.DOTALL)
     if not recorded:
         raise Failure(f"README.md shows no violation for {scenario}: use --record")
     name, seed = recorded.groups()
@@ -180,9 +180,12 @@ def main() -> None:
     if not os.path.isfile(FAULTLAB):
         parser.error("faultlab is not in PATH: install it, or name it in FAULTLAB")
     demos = [DEMOS / name for name in arguments.demo or names]
+    # The kit goes first and alone. Otherwise each worker would compile the same libraries.
+    results = [test(demo, arguments.record) for demo in demos if demo.name == "kit"]
+    demos = [demo for demo in demos if demo.name != "kit"]
     # A full sweep uses all cores by itself.
     with ThreadPoolExecutor(1 if arguments.record else os.cpu_count()) as pool:
-        results = list(pool.map(lambda demo: test(demo, arguments.record), demos))
+        results += pool.map(lambda demo: test(demo, arguments.record), demos)
     print(f"demos: {results.count(True)} passed, {results.count(False)} failed")
     sys.exit(0 if all(results) else 1)
 
