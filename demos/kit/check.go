@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"strings"
 )
 
 // Always tells Faultlab whether the property holds. If the detail names a key or an order, the
 // story of a failure shows the requests that mention it.
 func Always(property string, holds bool, detail string, values ...any) {
-	fmt.Println("faultlab: always", property, holds, fmt.Sprintf(detail, values...))
+	// Faultlab reads one line, and a joined error has several.
+	line := strings.ReplaceAll(fmt.Sprintf(detail, values...), "\n", "; ")
+	fmt.Println("faultlab: always", property, holds, line)
 }
 
 // Sometimes tells Faultlab of an event that some run of a sweep must have. A sweep in which it

@@ -1,6 +1,6 @@
-// Package kit has what the main programs of all demos need, and no pattern: commands, HTTP with
-// JSON, and the lines by which a check tells Faultlab what must hold. The package that a demo
-// offers for copying never imports it.
+// Package kit has what the main programs of all demos need, and no pattern: commands, flags, HTTP
+// and files with JSON, and the lines by which a check tells Faultlab what must hold. The package
+// that a demo offers for copying never imports it.
 package kit
 
 import (
@@ -57,7 +57,8 @@ func parse(commands []Command, args []string) (Command, error) {
 		return Command{}, err
 	}
 	if flag.NArg() > 0 {
-		return Command{}, fmt.Errorf("unexpected %q: the command comes first, then flags", flag.Arg(0))
+		const cure = "the command comes first, then flags"
+		return Command{}, fmt.Errorf("unexpected %q: %s", flag.Arg(0), cure)
 	}
 	for _, command := range commands {
 		if command.Name == name {
@@ -69,7 +70,8 @@ func parse(commands []Command, args []string) (Command, error) {
 
 func usage(commands []Command) {
 	out := flag.CommandLine.Output()
-	fmt.Fprintf(out, "Usage: go run . [COMMAND] [FLAGS]\n\nCommands (default: %s):\n", commands[0].Name)
+	fmt.Fprintln(out, "Usage: go run . [COMMAND] [FLAGS]")
+	fmt.Fprintf(out, "\nCommands (default: %s):\n", commands[0].Name)
 	for _, command := range commands {
 		fmt.Fprintf(out, "  %-12s %s\n", command.Name, command.About)
 	}
@@ -85,15 +87,4 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	case <-time.After(d):
 		return ctx.Err() == nil
 	}
-}
-
-// Positive defines a flag for a duration that must be longer than zero, such as a ticker's.
-func Positive(name string, value time.Duration, usage string) *time.Duration {
-	flag.Func(name, fmt.Sprintf("%s (default %v)", usage, value), func(text string) (err error) {
-		if value, err = time.ParseDuration(text); err != nil || value <= 0 {
-			return errors.New("it must be a duration above zero, such as 200ms")
-		}
-		return nil
-	})
-	return &value
 }

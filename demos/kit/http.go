@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"time"
+	"unicode/utf8"
 )
 
 const (
@@ -92,18 +93,52 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "try again", http.StatusServiceUnavailable)
 		return
 	}
+	body, err := json.Marshal(answer)
+	if err != nil {
+		slog.Error("cannot encode the answer", "path", r.URL.Path, "err", err)
+		http.Error(w, "the answer cannot be sent as JSON", http.StatusInternalServerError)
+		return
+	}
 	w.Header().Set("Content-Type", "application/json")
 	// An error here means that the caller has gone.
-	_ = json.NewEncoder(w).Encode(answer)
+	_, _ = w.Write(append(body, '\n'))
+}
+
+// Handle makes a Handler that calls the method with the body of each request.
+func Handle[In, Out any](method func(context.Context, In) (Out, error)) Handler {
+	return func(r *http.Request) (any, error) {
+		body, err := Body[In](r)
+		if err != nil {
+			return nil, err
+		}
+		return method(r.Context(), body)
+	}
 }
 
 // Body decodes the JSON of a request. Its error has the status 400.
 func Body[T any](r *http.Request) (T, error) {
 	var body T
-	if err := json.NewDecoder(io.LimitReader(r.Body, maxBody)).Decode(&body); err != nil {
+	data, err := readAll(r.Body)
+	if err == nil && !utf8.Valid(data) {
+		// The decoder would replace such bytes, so that two different keys could become one.
+		err = errors.New("it is not UTF-8")
+	}
+	if err == nil {
+		err = json.Unmarshal(data, &body)
+	}
+	if err != nil {
 		return body, Status(http.StatusBadRequest, "the body is not the expected JSON: %v", err)
 	}
 	return body, nil
+}
+
+// readAll refuses a body that is too long, whose beginning might pass for the whole.
+func readAll(body io.Reader) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(body, maxBody+1))
+	if len(data) > maxBody {
+		return nil, fmt.Errorf("it is longer than %d MiB", maxBody>>20)
+	}
+	return data, err
 }
 
 // A Client sends requests with JSON. It adds no retries to those of net/http, which may resend an
@@ -136,7 +171,7 @@ func (c Client) Call(ctx context.Context, method, url string, in, out any) error
 		return err
 	}
 	defer response.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(response.Body, maxBody))
+	answer, err := readAll(response.Body)
 	if err != nil {
 		return fmt.Errorf("read the answer of %s: %w", url, err)
 	}

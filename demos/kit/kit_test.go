@@ -3,6 +3,7 @@ package kit
 import (
 	"context"
 	"errors"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -68,4 +69,32 @@ func TestAnUnknownCommandIsRefused(t *testing.T) {
 			t.Errorf("%q: got %q and %v", args, command.Name, err)
 		}
 	}
+}
+
+func TestHandleTakesOneWholeValue(t *testing.T) {
+	echo := Handle(func(_ context.Context, text string) (string, error) { return text, nil })
+	for body, want := range map[string]int{
+		`"a"`: 200, ``: 400, `1`: 400, `"a" "b"`: 400, "\"\xff\"": 400,
+		`"a"` + strings.Repeat(" ", maxBody): 400,
+	} {
+		answer := httptest.NewRecorder()
+		echo.ServeHTTP(answer, httptest.NewRequest("POST", "/", strings.NewReader(body)))
+		if answer.Code != want || (want == 200 && answer.Body.String() != body+"\n") {
+			t.Errorf("%.10q: got %d %q, want %d", body, answer.Code, answer.Body, want)
+		}
+	}
+}
+
+func TestAnAnswerThatCannotBeEncodedIsNoSuccess(t *testing.T) {
+	answer := httptest.NewRecorder()
+	handler := Handler(func(*http.Request) (any, error) { return math.NaN(), nil })
+	handler.ServeHTTP(answer, httptest.NewRequest("GET", "/", nil))
+	if answer.Code != http.StatusInternalServerError {
+		t.Errorf("got %d", answer.Code)
+	}
+}
+
+func ExampleAlways() {
+	Always("it-works", false, "%v", errors.Join(errors.New("one"), errors.New("two")))
+	// Output: faultlab: always it-works false one; two
 }
