@@ -26,6 +26,9 @@ const MOST_INSTANCES: u32 = 32;
 pub(crate) struct Service {
     /// What it runs. It must stay in the foreground. Files are relative to the scenario.
     pub(super) command: Command,
+    /// More words for the end of `command`, so that a variant can add a flag without repeating the command. No shell expands them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) args: Option<Command>,
     /// A command that prepares its folder, such as "initdb -D data". It runs once, and each run begins with a copy of the folder.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) setup: Option<Command>,
@@ -173,6 +176,13 @@ impl Mistakes {
             self.add(&["services", name], format!("the name `{name}` is taken"), "give the service another name");
         }
         self.command(&["services", name], "command", Some(&service.command));
+        if let Some(Err(mistake)) = service.args.as_ref().map(|args| service.command.with_args(args)) {
+            self.add(
+                &at("args"),
+                format!("`args` cannot be added: {mistake}"),
+                "mend that, or write them in `command`",
+            );
+        }
         self.command(&["services", name], "setup", service.setup.as_ref());
         self.instances(&["services", name], service.instances);
         for other in service.after.iter().filter(|other| !all.contains_key(*other)) {

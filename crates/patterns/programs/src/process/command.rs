@@ -57,6 +57,28 @@ impl Command {
         ["sh", "-ec", &script, "sh"].map(String::from).into_iter().chain(paths).collect()
     }
 
+    /// The command with more words at its end, or why they would not reach its last program.
+    pub(super) fn with_args(&self, args: &Self) -> Result<Self, &'static str> {
+        let args = match args {
+            Self::Line(line) => words_of(line).ok_or("a quote is not closed")?,
+            Self::Words(words) => words.clone(),
+        };
+        let line = match self {
+            Self::Words(words) => return Ok(Self::Words([words.clone(), args].concat())),
+            Self::Line(line) => line.trim_end(),
+        };
+        let last_line = line.rfind('\n').map_or(0, |index| index + 1);
+        let is_comment = |word: &Word| word.span.start >= last_line && line[word.span.start..].starts_with('#');
+        if line.contains("<<") || split(line).is_some_and(|(words, _)| words.iter().any(is_comment)) {
+            return Err("`command` has a here-document or ends with a comment");
+        }
+        if line.ends_with([';', '&', ')']) {
+            return Err("`command` ends with an operator of the shell");
+        }
+        let quoted = args.iter().map(|word| format!(" '{}'", word.replace('\'', r"'\''")));
+        Ok(Self::Line(line.to_owned() + &quoted.collect::<String>()))
+    }
+
     /// What is wrong with it.
     pub(super) fn mistake(&self) -> Option<&'static str> {
         match self {
@@ -144,5 +166,19 @@ mod tests {
         }
         assert_eq!(Command::Line("shop 'a".into()).mistake(), Some("a quote is not closed"));
         assert_eq!(Command::Line(" ".into()).mistake(), Some("it names no program"));
+    }
+
+    #[test]
+    fn args_reach_the_last_program_as_they_are_written() {
+        let line = |text: &str| Command::Line(text.into());
+        let args = line(r#"-v "it's $5" a|b"#);
+        for command in [line("shop\n"), Command::Words(vec!["shop".into()])] {
+            assert_eq!(command.with_args(&args).unwrap().words(), ["shop", "-v", "it's $5", "a|b"]);
+        }
+        let script = line("# first\nrm lock && exec db").with_args(&line("-x")).unwrap();
+        assert_eq!(script.words()[2], "# first\nrm lock && exec db '-x'");
+        for command in ["shop # the server", "psql <<END\nselect 1\nEND", "shop;"] {
+            assert!(line(command).with_args(&args).is_err(), "{command}");
+        }
     }
 }

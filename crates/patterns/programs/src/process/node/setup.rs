@@ -17,7 +17,7 @@ const LONGEST: Span = Span::from_secs(600);
 pub(in super::super) const ENDLESS: &str = "it does not end";
 
 /// A setup may take so many times as much real time as a step.
-const PATIENCE: u32 = 12;
+pub(in super::super) const PATIENCE: u32 = 12;
 
 /// All on which the result of a setup depends: its seed, command, user and files. Those in its command count by when they were changed.
 #[allow(clippy::disallowed_types, reason = "the time of a file only decides whether a setup runs again")]

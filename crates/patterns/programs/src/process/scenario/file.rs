@@ -40,6 +40,7 @@ impl File {
     pub(super) fn new(written: &dyn AnyScenario, name: &str) -> Self {
         let mut document = written.document();
         let duration = written.duration();
+        append_args(&mut document);
         let replaced = resolve(&mut document, Path::new(name).parent().unwrap_or(Path::new("")));
         // Shrinking shortens the run, and must not shorten this with it.
         let settle = settings::<Config>(&document, "config").test.map(|test| test.settle(duration).to_string());
@@ -263,6 +264,18 @@ fn written_commands(document: &mut Document) -> Vec<&mut Value> {
     let mut found = Vec::new();
     document.0.get_mut("config").into_iter().for_each(|config| collect(config, &mut found));
     found
+}
+
+/// Moves each service's `args` to the end of its `command`, so that all else has one command to look at.
+fn append_args(document: &mut Document) {
+    let config: Config = settings(document, "config");
+    for (name, service) in &config.services {
+        let Some(args) = &service.args else { continue };
+        let command = service.command.with_args(args).expect("the settings were checked");
+        let table = section(document, "config")["services"][name].as_table_mut().expect("a service is a table");
+        table.remove("args");
+        table.insert("command".into(), Value::try_from(command).expect("a command is text"));
+    }
 }
 
 /// A node works in a folder of its own, so the files in its commands need absolute paths, unless they are among its `files`. Returns

@@ -189,6 +189,10 @@ impl Scenario {
                     format!("the setup of `{}` failed: {why}", machine.service),
                     "a setup must end; start the server in `command`",
                 ),
+                ("setup", Trouble::Slow) => (
+                    format!("the setup of `{}` took more than {} times `max_time` of real time", machine.service, setup::PATIENCE),
+                    "raise `max_time` in [config] if the setup is large or the machine is busy; otherwise look for a loop that never waits",
+                ),
                 _ => (format!("`{}` {message}", program.command[0]), help),
             };
             let said = last_of(failure.log.iter())
