@@ -4,6 +4,8 @@
 use super::programs::{FIXTURES, PYTHON, says};
 use super::support::code::{BAD_INPUT, PASSED, UNKNOWN, VIOLATED};
 use super::support::{Place, Ran};
+use std::process::{Command, Stdio};
+use std::time::Duration;
 
 /// A place with the scenario `s.toml`. In it `APP` runs one of the programs of `application.py`.
 fn place(test: &str, more: &str) -> Place {
@@ -214,6 +216,41 @@ config.services.worker = { command = 'sh -c \"echo I am {name}, $(hostname); sle
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_variant_replaces_the_args_of_a_service_and_keeps_its_command() {
+    let more = "config.services.job = { command = 'echo got', args = 'one', once = true }
+variants.other.config.services.job.args = '{name} app.py'";
+    let place = place("APP say done", more);
+    place.run(&["run", "s.toml#", "--no-page"]).exits(PASSED);
+    tells(&place, "s/story.txt", &["job logs: got one\n"]);
+    place.run(&["run", "s.toml#other", "--no-page"]).exits(PASSED);
+    tells(&place, "s/variants/other/story.txt", &["job logs: got job /", "/app.py\n"]);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_sweep_that_stops_early_claims_nothing_about_its_other_seeds() {
+    let failing = place("APP say 'faultlab: sometimes refund false' 'faultlab: always paid false'", "");
+    let sweep = |more: &[&str]| failing.run(&[&["sweep", "s.toml", "--seeds", "2"], more].concat()).exits(VIOLATED);
+    says(&sweep(&[]), "refund: it never happened");
+    let stopped = sweep(&["--fail-fast"]);
+    assert!(!stopped.out.contains("never happened"), "{}", stopped.out);
+
+    let place = place("APP say done", "");
+    let mut command = place.command(&["sweep", "s.toml", "--seeds", "100000", "--mix", "calm", "--jobs", "1"]);
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let journal = place.path("out/process/s/sweep/sweep.jsonl");
+    let has_begun = (0..6_000).any(|_| {
+        std::thread::sleep(Duration::from_millis(10));
+        std::fs::read_to_string(&journal).is_ok_and(|text| text.lines().count() > 1)
+    });
+    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+    let interrupted = Ran::from(child.wait_with_output().unwrap());
+    assert!(has_begun, "{}", interrupted.err);
+    says(&interrupted.exits(UNKNOWN), "a sweep of programs starts again from its first seed");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn setups_lie_in_the_past_and_draw_random_bytes_of_their_own() {
     let service = |name: &str, pause: u32| {
         format!(
@@ -397,6 +434,18 @@ config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 
         ("APP say done", ledger("absent"), BAD_INPUT, "`absent` cannot be run: it is not in PATH"),
         ("APP say done", "config.services.ledger.setup = 'echo no room; false'".into(), BAD_INPUT, "its log: no room"),
         ("APP say done", "config.services.ledger.setup = 'sleep 9999'".into(), BAD_INPUT, "it does not end"),
+        (
+            "APP say done",
+            "config.max_time = '10ms'\nconfig.services.ledger.setup = 'while :; do :; done'".into(),
+            BAD_INPUT,
+            "the setup of `ledger` took more than 12 times `max_time`",
+        ),
+        (
+            "APP say done",
+            "config.services.ledger.args = \"'open\"".into(),
+            BAD_INPUT,
+            "`args` cannot be added: a quote",
+        ),
         ("APP pay", "config.until = '2s'".into(), BAD_INPUT, "`until` belongs to [config.test]"),
         (
             "APP pay",

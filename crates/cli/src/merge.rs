@@ -94,6 +94,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         subject: &subject,
         tally: &tally,
         complete: true,
+        can_continue: false,
         explanation: &explanation,
         folder: &place,
     };

@@ -25,8 +25,8 @@ use std::time::{Duration, Instant};
 ///
 /// Each seed generates a plan from the scenario: settings, network and faults. The seed and the mix determine the class of the plan.
 /// A sweep checks properties only, because bounds in `[expect]` apply to the unchanged file. The results do not depend on the number of
-/// jobs. To continue an interrupted sweep, run the same command again. To extend a complete one, increase `--seeds`. If an event that must
-/// happen at least once happens under no seed, the verdict is unknown.
+/// jobs. To continue an interrupted sweep, run the same command again. To extend a complete one, increase `--seeds`. A sweep of real programs
+/// always starts again, since they may have changed. If an event that must happen at least once happens under no seed, the verdict is unknown.
 #[derive(Clone, clap::Args)]
 pub(super) struct Arguments {
     /// The scenario file
@@ -152,8 +152,7 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     let loaded = files::open_plan(&arguments.file, None, Class::Written, arguments.order)?;
     let scenario = loaded.scenario();
     programs::check_repeatable(&arguments.file, scenario, "a sweep")?;
-    // A program may have changed although its scenario has not, so earlier results say nothing about it.
-    let fresh = arguments.fresh || Scenario::of(scenario).is_some();
+    let fresh = arguments.fresh || !can_continue(scenario);
     let folder = folder(arguments, scenario);
     let (mix, count) = if arguments.crash_points {
         let left = programs::crash_points(&arguments.file, scenario, arguments.from)?;
@@ -190,6 +189,11 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     bar.finish_and_clear();
     let swept = swept?;
     finish(arguments, scenario, mix, &header, &swept, (swept.tally.verdicts().seeds - done, begun.elapsed()))
+}
+
+/// A program may have changed although its scenario has not, so earlier results say nothing about it.
+fn can_continue(scenario: &dyn AnyScenario) -> bool {
+    Scenario::of(scenario).is_none()
 }
 
 /// The mix of the pattern, unless a sweep is continued that began with the general one.
@@ -273,6 +277,7 @@ fn finish(
         subject: &subject,
         tally,
         complete,
+        can_continue: can_continue(scenario),
         explanation: &explanation,
         folder: &folder,
     };
@@ -290,7 +295,8 @@ fn finish(
         output::note(&match complete {
             true if written.is_err() => "The summary was not written".into(),
             true => format!("Wrote {}", styled(BOLD, &folder.display().to_string())),
-            false => "Interrupted: run the same command again to continue".into(),
+            false if shown.can_continue => "Interrupted: run the same command again to continue".into(),
+            false => format!("Interrupted: {}", sweep_report::STARTS_AGAIN),
         });
     }
     written.map(|()| (exit(&shown), shown.as_test()))

@@ -1,7 +1,7 @@
 //! A sweep on one screen: what broke and which seed shows it best, then the numbers, and the verdict last.
 
 use super::explanation::OtherCause;
-use super::{IDLE, Shown, head, measure, share};
+use super::{IDLE, STARTS_AGAIN, Shown, head, measure, share};
 use crate::catalogue;
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
@@ -191,7 +191,8 @@ fn median(tally: &Tally) -> String {
 fn reason(shown: &Shown<'_>) -> String {
     let Verdicts { seeds, failed, unknown, .. } = shown.tally.verdicts();
     let wanted = shown.subject.seeds;
-    let stopped = if shown.complete { "" } else { "; interrupted: the same command continues" };
+    let next = if shown.can_continue { "the same command continues" } else { STARTS_AGAIN };
+    let stopped = if shown.complete { String::new() } else { format!("; interrupted: {next}") };
     match shown.verdict() {
         Verdict::Pass => format!(": {}", count(seeds, "seed")),
         Verdict::Fail => format!(": {} of {} violated a property{stopped}", thousands(failed), count(seeds, "seed")),
@@ -199,7 +200,7 @@ fn reason(shown: &Shown<'_>) -> String {
             format!(": {} of {} could not be judged{stopped}", thousands(unknown), count(seeds, "seed"))
         }
         Verdict::Unknown if !shown.complete => {
-            format!(": interrupted after {} of {}; the same command continues", thousands(seeds), count(wanted, "seed"))
+            format!(": interrupted after {} of {}; {next}", thousands(seeds), count(wanted, "seed"))
         }
         Verdict::Unknown => ": what must happen never happened".into(),
     }

@@ -34,6 +34,8 @@ pub(super) struct Shown<'a> {
     pub(super) tally: &'a Tally,
     /// Whether every seed was run, or as many as were wanted.
     pub(super) complete: bool,
+    /// Whether the same command would begin after the seeds that are done.
+    pub(super) can_continue: bool,
     pub(super) explanation: &'a Explanation,
     /// The folder with the files of the sweep.
     pub(super) folder: &'a Path,
@@ -100,9 +102,12 @@ impl Shown<'_> {
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();
             lines.push(format!("{name}: unknown for {}{why}", count(property.unknown, "seed")));
         }
-        lines.extend(
-            self.tally.never_happened().map(|name| format!("{name}: it never happened, so these runs prove little")),
-        );
+        // The seeds that a failure has cut off might well have reached it.
+        let Verdicts { seeds, failed, .. } = self.tally.verdicts();
+        if failed == 0 || seeds >= self.subject.seeds {
+            let never = self.tally.never_happened();
+            lines.extend(never.map(|name| format!("{name}: it never happened, so these runs prove little")));
+        }
         lines
     }
 
@@ -153,6 +158,9 @@ impl Shown<'_> {
         }
     }
 }
+
+/// What follows the interruption of a sweep that [cannot continue](Shown::can_continue).
+pub(super) const STARTS_AGAIN: &str = "a sweep of programs starts again from its first seed";
 
 /// What to make of a sweep whose runs are [idle](Shown::idle).
 const IDLE: &str =
