@@ -18,7 +18,9 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 DEMOS = Path(__file__).resolve().parent
@@ -135,37 +137,38 @@ def record_examples(demo: Path, readme: str) -> None:
     draft.replace(demo / "README.md")
 
 
-def check_code(demo: Path, readme: str) -> None:
-    """Builds the demo, and runs its unit tests and each benchmark once."""
-    if unformatted := run(demo, ["gofmt", "-l", "."]):
+def check_module(module: Path, servers: str = "") -> str:
+    """Lints a module, runs its unit tests and each benchmark once, and returns their output."""
+    if unformatted := run(module, ["gofmt", "-l", "."]):
         raise Failure(f"gofmt would change:\n{unformatted}")
-    run(demo, ["go", "vet", "./..."])
-    servers = re.search(r"\.\./with ([a-z,]+)", readme)
-    with_servers = ["../with", servers[1]] if servers else []
+    run(module, ["go", "vet", "./..."])
+    with_servers = ["../with", servers] if servers else []
     test = ["go", "test", "-race", "-vet=off", "-timeout=120s", "-bench=.", "-benchtime=1x"]
-    output = run(demo, [*with_servers, *test, "./..."])
-    if demo.name == "kit":
-        return
-    if "\nBenchmark" not in output:
+    return run(module, [*with_servers, *test, "./..."])
+
+
+def check_demo(demo: Path, records: bool) -> None:
+    """Tests a demo's code, and then checks or records what its README shows."""
+    readme = (demo / "README.md").read_text(encoding="utf-8")
+    servers = re.search(r"\.\./with ([a-z,]+)", readme)
+    if "\nBenchmark" not in check_module(demo, servers[1] if servers else ""):
         raise Failure("it has no benchmark")
     run(demo, ["go", "build", "-o", "bin/", "."])
     imports = '{{if ne .Name "main"}}{{join .Deps "\\n"}}{{end}}'
     if "demos/kit" in run(demo, ["go", "list", "-f", imports, "./..."]):
         raise Failure("a package that readers copy must not import demos/kit")
+    (record_examples if records else check_examples)(demo, readme)
 
 
-def test(demo: Path, records: bool) -> bool:
-    """Tests one demo, and prints the result."""
+def test(name: str, check: Callable[[Path], object]) -> bool:
+    """Checks one folder, and prints the result."""
     begun = time.monotonic()
     try:
-        readme = "" if demo.name == "kit" else (demo / "README.md").read_text(encoding="utf-8")
-        check_code(demo, readme)
-        if demo.name != "kit":
-            (record_examples if records else check_examples)(demo, readme)
+        check(DEMOS / name)
     except (Failure, OSError, subprocess.TimeoutExpired) as failure:
-        print(f"FAIL    {demo.name}: {failure}", flush=True)
+        print(f"FAIL    {name}: {failure}", flush=True)
         return False
-    print(f"ok      {demo.name} ({time.monotonic() - begun:.0f} s)", flush=True)
+    print(f"ok      {name} ({time.monotonic() - begun:.0f} s)", flush=True)
     return True
 
 
@@ -179,13 +182,13 @@ def main() -> None:
         parser.error(f"there is no demo {unknown[0]}: choose among {', '.join(names)}")
     if not os.path.isfile(FAULTLAB):
         parser.error("faultlab is not in PATH: install it, or name it in FAULTLAB")
-    demos = [DEMOS / name for name in arguments.demo or names]
+    chosen = arguments.demo or names
     # The kit goes first and alone. Otherwise each worker would compile the same libraries.
-    results = [test(demo, arguments.record) for demo in demos if demo.name == "kit"]
-    demos = [demo for demo in demos if demo.name != "kit"]
+    results = [test("kit", check_module)] if "kit" in chosen else []
+    check = partial(check_demo, records=arguments.record)
     # A full sweep uses all cores by itself.
     with ThreadPoolExecutor(1 if arguments.record else os.cpu_count()) as pool:
-        results += pool.map(lambda demo: test(demo, arguments.record), demos)
+        results += pool.map(partial(test, check=check), [name for name in chosen if name != "kit"])
     print(f"demos: {results.count(True)} passed, {results.count(False)} failed")
     sys.exit(0 if all(results) else 1)
 
