@@ -10,8 +10,8 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	searchURL = flag.String("search", "http://localhost:8080", "the address of the search")
-	indexURL  = flag.String("index", "http://localhost:8081", "the address of the index")
+	searchURL = kit.URL("search", "http://localhost:8080", "the address of the search")
+	indexURL  = kit.URL("index", "http://localhost:8081", "the address of the index")
 	limit     = kit.Positive("limit", time.Second, "the most time that a server gives a request")
 
 	noPropagation = flag.Bool("no-propagation", false, "a mistake: the index gets no deadline")

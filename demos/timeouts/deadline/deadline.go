@@ -18,8 +18,8 @@ const Header = "Timeout-Ms"
 
 const (
 	defaultLimit = 10 * time.Second
-	// writeGrace lets a handler whose time is up still send its error.
-	writeGrace = time.Second
+	// grace lets a handler whose time is up still send its error.
+	grace = time.Second
 )
 
 // Handler gives each request a context that ends when its caller gives up, and at the latest after
@@ -66,11 +66,12 @@ func timeLeft(header string, limit time.Duration) (time.Duration, error) {
 // It does nothing if a middleware has wrapped w without an Unwrap method.
 func boundBodies(w http.ResponseWriter, r *http.Request, end time.Time) {
 	connection := http.NewResponseController(w)
-	_ = connection.SetWriteDeadline(end.Add(writeGrace))
-	// Without a body, net/http is already reading to notice a caller that leaves. A timeout of
-	// that read would cancel all later requests on the connection.
-	if r.Body != http.NoBody {
-		_ = connection.SetReadDeadline(end)
+	_ = connection.SetWriteDeadline(end.Add(grace))
+	// Once no body is left, net/http reads on to notice a caller that leaves. A timeout of that
+	// read cancels all later requests on the connection. A middleware may have read the body, so
+	// reads end no sooner than writes: the answer then fails too, which closes the connection.
+	if r.ContentLength != 0 {
+		_ = connection.SetReadDeadline(end.Add(grace))
 	}
 }
 

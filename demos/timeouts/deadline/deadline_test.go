@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,8 +36,12 @@ func (p pipes) dial(context.Context, string, string) (net.Conn, error) {
 }
 
 func serve(t *testing.T, limit time.Duration, handler http.HandlerFunc) *http.Transport {
+	return listen(t, deadline.Handler(limit, handler))
+}
+
+func listen(t *testing.T, handler http.Handler) *http.Transport {
 	listener := make(pipes)
-	server := &http.Server{Handler: deadline.Handler(limit, handler)}
+	server := &http.Server{Handler: handler}
 	go server.Serve(listener)
 	t.Cleanup(func() { server.Close() })
 	return &http.Transport{DialContext: listener.dial}
@@ -149,19 +154,46 @@ func TestACallerThatStallsDoesNotHoldTheHandler(t *testing.T) {
 }
 
 func TestATimeoutDoesNotSpoilTheConnection(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		server := serve(t, time.Second, func(_ http.ResponseWriter, r *http.Request) {
-			if err := r.Context().Err(); err != nil {
-				t.Errorf("a request begins with %v", err)
+	slow := deadline.Handler(time.Second, http.HandlerFunc(
+		func(w http.ResponseWriter, r *http.Request) {
+			// A cancelled connection passes its error on to each of its later requests.
+			if r.Context().Err() != nil {
+				panic(http.ErrAbortHandler)
+			}
+			if r.ContentLength == 0 {
+				// The answer is whole, so no write fails later and closes the connection.
+				w.WriteHeader(http.StatusNoContent)
+				w.(http.Flusher).Flush()
+				time.Sleep(time.Second)
 			}
 			time.Sleep(1500 * time.Millisecond)
-		})
-		for range 2 {
-			if err := get(t.Context(), server); err != nil {
-				t.Fatal(err)
+		}))
+	readsFirst := func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		slow.ServeHTTP(w, r)
+	}
+	for _, c := range []struct {
+		name, body string
+		handler    http.Handler
+	}{
+		{"no middleware", "", slow},
+		{"a middleware wraps the body", "", http.MaxBytesHandler(slow, 100)},
+		{"a middleware has read the body", "order", http.HandlerFunc(readsFirst)},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			server := listen(t, c.handler)
+			for range 2 {
+				request, _ := http.NewRequest("POST", "http://index/", strings.NewReader(c.body))
+				response, err := server.RoundTrip(request)
+				if err != nil {
+					t.Errorf("%s: %v", c.name, err)
+					return
+				}
+				response.Body.Close()
+				time.Sleep(time.Minute)
 			}
-		}
-	})
+		})
+	}
 }
 
 func BenchmarkHandler(b *testing.B) {
