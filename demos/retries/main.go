@@ -9,8 +9,8 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	appURL    = flag.String("app", "http://localhost:8080", "the address of the app")
-	pricesURL = flag.String("prices", "http://localhost:8081", "the address of the prices service")
+	appURL    = kit.URL("app", "http://localhost:8080", "the address of the app")
+	pricesURL = kit.URL("prices", "http://localhost:8081", "the address of the prices service")
 
 	noBudget = flag.Bool("no-budget", false, "a mistake: each call may use all its attempts")
 )

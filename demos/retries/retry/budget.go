@@ -22,7 +22,8 @@ func (b *Budget) deposit() {
 func (b *Budget) withdraw() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.spent+token > positiveOr(b.Burst, 10)*token {
+	missing := (b.spent + token - 1) / token // in whole tokens, rounded up
+	if missing >= positiveOr(b.Burst, 10) {
 		return false
 	}
 	b.spent += token

@@ -1,17 +1,21 @@
 package retry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 )
 
 const maxBody = 8 << 20
+
+var errTooLarge = fmt.Errorf("the answer has more than %d bytes", maxBody)
 
 // A StatusError is an answer whose status is not 2xx.
 type StatusError struct {
@@ -34,56 +38,71 @@ func (r *Retrier) Send(client *http.Client, request *http.Request) ([]byte, erro
 	}
 	var body []byte
 	err := r.Do(request.Context(), func(ctx context.Context) (err error) {
-		body, err = exchange(client, request.Clone(ctx))
+		body, err = exchange(*client, request.Clone(ctx))
 		return err
 	})
 	return body, err
 }
 
-func exchange(client *http.Client, request *http.Request) (body []byte, err error) {
+func exchange(client http.Client, request *http.Request) (body []byte, err error) {
 	if request.GetBody != nil {
 		if request.Body, err = request.GetBody(); err != nil {
 			return nil, fmt.Errorf("get the request's body: %w", err)
 		}
 	}
+	hops := &hopCounter{next: cmp.Or(client.Transport, http.DefaultTransport)}
+	client.Transport = hops
+	body, minWait, err := fetch(&client, request)
+	// A server that redirects may have done the work, whatever becomes of the next hop.
+	if (isIdempotent(request) && isTemporary(err)) || (hops.count == 1 && hadNoEffect(err)) {
+		return nil, Transient(err, minWait)
+	}
+	return body, err
+}
+
+func fetch(client *http.Client, request *http.Request) ([]byte, time.Duration, error) {
 	response, err := client.Do(request)
 	if err != nil {
-		return nil, markNoAnswer(request, err)
+		return nil, 0, err
 	}
 	defer response.Body.Close()
-	body, err = io.ReadAll(io.LimitReader(response.Body, maxBody+1))
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxBody+1))
 	switch {
 	case response.StatusCode/100 != 2:
-		return nil, markStatus(request, response, &StatusError{response.StatusCode, body})
+		return nil, retryAfter(response), &StatusError{response.StatusCode, body}
 	case err != nil:
-		return nil, markNoAnswer(request, fmt.Errorf("read the answer: %w", err))
+		return nil, 0, fmt.Errorf("read the answer: %w", err)
 	case len(body) > maxBody:
-		return nil, fmt.Errorf("the answer has more than %d bytes", maxBody)
+		return nil, 0, errTooLarge
 	}
-	return body, nil
+	return body, 0, nil
 }
 
-// markNoAnswer assumes that the work may have been done, unless there was never a connection.
-func markNoAnswer(request *http.Request, err error) error {
+// isTemporary includes the statuses that a proxy may send after the work was done.
+func isTemporary(err error) bool {
+	if status, ok := errors.AsType[*StatusError](err); ok {
+		return slices.Contains([]int{429, 500, 502, 503, 504}, status.Code)
+	}
+	return err != nil && err != errTooLarge
+}
+
+// hadNoEffect is true of a 429, and of a request that never had a connection.
+func hadNoEffect(err error) bool {
+	if status, ok := errors.AsType[*StatusError](err); ok {
+		return status.Code == http.StatusTooManyRequests
+	}
 	failure, ok := errors.AsType[*net.OpError](err)
-	if (ok && failure.Op == "dial") || isIdempotent(request) {
-		return Transient(err, 0)
-	}
-	return err
+	return ok && failure.Op == "dial"
 }
 
-func markStatus(request *http.Request, response *http.Response, err error) error {
-	switch response.StatusCode {
-	case http.StatusTooManyRequests:
-		return Transient(err, retryAfter(response))
-	case http.StatusInternalServerError, http.StatusBadGateway,
-		http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		// A proxy may send any of these after the work was done.
-		if isIdempotent(request) {
-			return Transient(err, retryAfter(response))
-		}
-	}
-	return err
+type hopCounter struct {
+	next  http.RoundTripper
+	count int
+}
+
+func (h *hopCounter) RoundTrip(request *http.Request) (*http.Response, error) {
+	h.count++
+	return h.next.RoundTrip(request)
 }
 
 func isIdempotent(request *http.Request) bool {

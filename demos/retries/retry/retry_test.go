@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"slices"
@@ -187,6 +188,40 @@ func TestABodyThatCannotBeRepeatedIsRefused(t *testing.T) {
 	if _, err := new(retry.Retrier).Send(client, request); err == nil {
 		t.Fatal("it was sent")
 	}
+}
+
+func TestAPostThatWasRedirectedIsNotRepeated(t *testing.T) {
+	refused := func(*http.Request) (*http.Response, error) { return nil, &net.OpError{Op: "dial"} }
+	for _, receipt := range []server{refused, answer(429, "")} {
+		for key, want := range map[string]int{"": 1, "k": 3} {
+			synctest.Test(t, func(t *testing.T) {
+				orders := 0
+				transport := server(func(r *http.Request) (*http.Response, error) {
+					if r.Method == "GET" {
+						return receipt(r)
+					}
+					orders++
+					header := http.Header{"Location": {"/orders"}}
+					return &http.Response{StatusCode: 303, Header: header, Body: http.NoBody}, nil
+				})
+				request, _ := http.NewRequest("POST", "http://shop/orders", nil)
+				request.Header.Set("Idempotency-Key", key)
+				_, err := new(retry.Retrier).Send(&http.Client{Transport: transport}, request)
+				if orders != want || err == nil {
+					t.Errorf("key %q: %d orders, want %d; error: %v", key, orders, want, err)
+				}
+			})
+		}
+	}
+}
+
+func TestTheLargestBurstDoesNotOverflow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &retry.Retrier{Budget: retry.Budget{Burst: math.MaxInt}}
+		if _, err := fail(t.Context(), r); !errors.Is(err, retry.ErrAttempts) {
+			t.Fatal(err)
+		}
+	})
 }
 
 func BenchmarkDo(b *testing.B) {
