@@ -10,7 +10,7 @@ import (
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
 	dbAddress = flag.String("db", "localhost:8081", "the address of the database")
-	shopURL   = flag.String("shop", "http://localhost:8080", "the address of the shop")
+	shopURL   = kit.URL("shop", "http://localhost:8080", "the address of the shop")
 	size      = flag.Int("size", 3, "the most connections of the shop's pool")
 
 	reuseAfterTimeout = flag.Bool("reuse-after-timeout", false,

@@ -150,6 +150,8 @@ func (p *Pool) Put(conn *Conn, isClean bool) {
 	defer func() { <-p.slots }()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// Bytes that the caller has left in the buffer would begin the next caller's answer.
+	isClean = isClean && conn.Reader.Buffered() == 0
 	keep := min(p.config.IdleTimeout, time.Until(conn.expires))
 	if !isClean || keep <= 0 || p.isClosed() || conn.SetDeadline(time.Time{}) != nil {
 		_ = conn.Close()

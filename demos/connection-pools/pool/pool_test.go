@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -157,6 +158,19 @@ func TestMissingSettingsAreRefused(t *testing.T) {
 			t.Errorf("%+v is accepted", config)
 		}
 	}
+}
+
+func TestAConnectionWithAnUnreadAnswerIsDiscarded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		err := f.Do(t.Context(), func(conn *pool.Conn) error {
+			conn.Reader.Reset(strings.NewReader("one answer\nand another\n"))
+			_, err := conn.Reader.ReadString('\n')
+			return err
+		})
+		expectError(t, err, nil)
+		f.expect(t, 1, 0)
+	})
 }
 
 func BenchmarkDo(b *testing.B) {
