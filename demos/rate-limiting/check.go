@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -21,7 +20,7 @@ type admission struct {
 // load lets a crawler ask all instances at once, well above its rate. Now and then a new user
 // sends a single request.
 func load(ctx context.Context) error {
-	instances := strings.Split(*searchURLs, ",")
+	instances := *searchURLs
 	var mu sync.Mutex
 	var admitted []admission
 	for round := 0; kit.Sleep(ctx, 120*time.Millisecond); round++ {
@@ -73,7 +72,7 @@ func checkLimit(admitted []admission) {
 
 // audit runs after the faults. A new caller gets its burst, and more once it has waited as told.
 func audit(ctx context.Context) error {
-	instances := strings.Split(*searchURLs, ",")
+	instances := *searchURLs
 	passed := 0
 	for tries := range *burst + 5 {
 		instance := instances[tries%len(instances)]

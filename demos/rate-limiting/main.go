@@ -9,7 +9,7 @@ import (
 
 var (
 	listen     = flag.String("listen", "localhost:8080", "the address of this server")
-	searchURLs = flag.String("search", "http://localhost:8080", "its instances, with commas")
+	searchURLs = kit.URLs("search", "http://localhost:8080", "its instances, with commas")
 	rate       = flag.Float64("rate", 2, "the requests that a caller earns in a second")
 	burst      = flag.Int("burst", 3, "the requests that a caller may send at once")
 	failOpen   = flag.Bool("fail-open", false, "use local buckets while Redis fails")

@@ -110,6 +110,15 @@ func TestASharedBucketIsAtomicRefillsAndExpires(t *testing.T) {
 	}
 }
 
+func TestASharedBucketRefillsAfterTheClockHasJumpedBack(t *testing.T) {
+	shared, client, prefix := newShared(t)
+	expect(t, shared, "crawler", 5)
+	must(t, client.HIncrByFloat(t.Context(), prefix+"crawler", "at", 1e6).Err())
+	expect(t, shared, "crawler", 0)
+	must(t, client.HIncrByFloat(t.Context(), prefix+"crawler", "at", -1000).Err())
+	expect(t, shared, "crawler", 1)
+}
+
 type broken struct{}
 
 func (broken) Take(context.Context, string) (time.Duration, error) {

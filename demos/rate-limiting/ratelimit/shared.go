@@ -19,6 +19,10 @@ var take = redis.NewScript(`
 	local elapsed = math.max(0, now - (saved[2] or now))
 	local tokens = math.min(burst, (saved[1] or burst) + rate * elapsed)
 	if tokens < 1 then
+		if now < tonumber(saved[2]) then
+			-- The clock has jumped back, and the bucket must not wait for it to catch up.
+			redis.call('HSET', KEYS[1], 'at', now)
+		end
 		return math.ceil(1e6 * (1 - tokens) / rate) -- the wait, in microseconds
 	end
 	redis.call('HSET', KEYS[1], 'tokens', tokens - 1, 'at', now)
