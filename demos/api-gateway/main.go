@@ -12,9 +12,9 @@ var (
 	listen     = flag.String("listen", "localhost:8080", "the address of this server")
 	name       = flag.String("name", "backend", "the name of this backend")
 	backends   = flag.String("backends", "localhost:8081,localhost:8082", "the instances")
-	gatewayURL = flag.String("gateway", "http://localhost:8080", "the address of the gateway")
-	controlURL = flag.String("control", "http://localhost:8083", "the address of the control plane")
-	sidecarURL = flag.String("sidecar", "http://localhost:8084", "the address of the sidecar")
+	gatewayURL = kit.URL("gateway", "http://localhost:8080", "the address of the gateway")
+	controlURL = kit.URL("control", "http://localhost:8083", "the address of the control plane")
+	sidecarURL = kit.URL("sidecar", "http://localhost:8084", "the address of the sidecar")
 	interval   = kit.Positive("interval", 400*time.Millisecond, "how often the sidecar polls")
 
 	hedgeWrites = flag.Bool("hedge-writes", false,

@@ -12,6 +12,8 @@ import (
 	"net/http/httputil"
 	"reflect"
 	"slices"
+	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -55,6 +57,11 @@ func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		r = r.WithContext(context.WithValue(r.Context(), userKey{}, user))
 	}
+	// ServeMux does not resolve "%2e%2e", but a backend may, and then serves a path of no route.
+	if strings.Contains(r.URL.Path+"/", "/../") {
+		http.Error(w, `a path must not contain ".."`, http.StatusBadRequest)
+		return
+	}
 	current := p.table.Load()
 	if current == nil {
 		http.Error(w, "the proxy has no routes yet", http.StatusServiceUnavailable)
@@ -94,8 +101,10 @@ func (r Route) validate() error {
 		return errors.New("it needs an instance and a Timeout, and no time may be negative")
 	}
 	for _, instance := range r.Instances {
-		if _, _, err := net.SplitHostPort(instance); err != nil {
-			return err
+		// If it cannot split the instance, both parts are empty.
+		host, port, _ := net.SplitHostPort(instance)
+		if _, err := strconv.ParseUint(port, 10, 16); err != nil || host == "" {
+			return fmt.Errorf("the instance %q is not like prices-1:80", instance)
 		}
 	}
 	return nil

@@ -173,6 +173,22 @@ func TestWatchKeepsTheLastGoodRoutes(t *testing.T) {
 	})
 }
 
+func TestAnInstanceNeedsAHostAndAPort(t *testing.T) {
+	for _, instance := range []string{"", "prices", "prices:", ":80", "http://prices", "p:99999"} {
+		if new(proxy.Proxy).SetRoutes(routes(instance)) == nil {
+			t.Errorf("%q is accepted", instance)
+		}
+	}
+}
+
+func TestAPathCannotLeaveItsRoute(t *testing.T) {
+	f := newFixture(t, "fast", "fast")
+	for _, path := range []string{"/prices/%2e%2e/admin", "/prices/..%2Fadmin"} {
+		f.expect(t, httptest.NewRequest("GET", path, nil), 400, "")
+	}
+	f.expect(t, httptest.NewRequest("GET", "/prices/1..9", nil), 200, "fast")
+}
+
 func BenchmarkForward(b *testing.B) {
 	f := newFixture(b, "fast", "fast")
 	r := request("GET")
