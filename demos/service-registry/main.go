@@ -12,8 +12,8 @@ import (
 
 var (
 	listen      = flag.String("listen", "localhost:8080", "the address at which others call this")
-	registryURL = flag.String("registry", "http://localhost:8500", "the address of the registry")
-	shopURL     = flag.String("shop", "http://localhost:8080", "the address of the shop")
+	registryURL = kit.URL("registry", "http://localhost:8500", "the address of the registry")
+	shopURL     = kit.URL("shop", "http://localhost:8080", "the address of the shop")
 	running     = flag.String("running", "localhost:8081", "for audit: all instances, with commas")
 	lease       = kit.Positive("lease", 900*time.Millisecond, "the lease that the registry grants")
 

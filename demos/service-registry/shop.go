@@ -10,6 +10,12 @@ import (
 )
 
 func runShop(ctx context.Context) error {
+	// The port comes first, so that a taken one is reported without waiting for the registry.
+	listener, err := kit.Listen(*listen)
+	if err != nil {
+		return err
+	}
+	defer listener.Close()
 	prices := registry.NewWatcher(registry.Client{URL: *registryURL, Timeout: timeout}, "prices")
 	go prices.Run(ctx)
 	// A shop that has just started has no list, so it is not ready to serve.
@@ -25,7 +31,7 @@ func runShop(ctx context.Context) error {
 	mux.Handle("GET /price", kit.Handler(func(r *http.Request) (any, error) {
 		return askAny(r.Context(), prices.Instances())
 	}))
-	return kit.Serve(ctx, *listen, mux)
+	return kit.ServeOn(ctx, listener, mux)
 }
 
 // askAny tries the instances in a random order, since a listed one may be dead.

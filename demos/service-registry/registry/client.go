@@ -31,7 +31,7 @@ func (c Client) Register(ctx context.Context, self Instance) (lease time.Duratio
 
 // Renew starts the lease anew, or fails with ErrNoLease.
 func (c Client) Renew(ctx context.Context, self Instance) (lease time.Duration, err error) {
-	err = c.call(ctx, "POST", self.path()+"/renew", 0, nil, &lease)
+	err = c.call(ctx, "POST", self.path()+"/renew", 0, self, &lease)
 	return lease, err
 }
 

@@ -142,6 +142,21 @@ func TestBadInputIsRefused(t *testing.T) {
 	}
 }
 
+func TestAnInstanceThatReusesAnIDGetsItsNewAddressListed(t *testing.T) {
+	var n network
+	n.startRegistry(t)
+	self := instance("a")
+	for _, self.Address = range []string{"old:80", "new:80"} {
+		if _, err := n.client().Heartbeat(t.Context(), self); err != nil {
+			t.Fatal(err)
+		}
+	}
+	list, err := n.client().List(t.Context(), "prices", "")
+	if err != nil || len(list.Instances) != 1 || list.Instances[0] != self {
+		t.Fatalf("got %v with error %v, want only %v", list.Instances, err, self)
+	}
+}
+
 func BenchmarkHeartbeat(b *testing.B) {
 	var n network
 	n.startRegistry(b)

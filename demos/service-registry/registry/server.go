@@ -28,7 +28,7 @@ const (
 // An Instance is one running process of a service.
 type Instance struct {
 	Service string `json:"service"`
-	ID      string `json:"id"`      // must be new at each start, since addresses are reused
+	ID      string `json:"id"`      // no two running instances of a service may share it
 	Address string `json:"address"` // host:port
 	Version string `json:"version,omitempty"`
 }
@@ -126,11 +126,19 @@ func (s *Server) notify() {
 
 func keyOf(r *http.Request) key { return key{r.PathValue("service"), r.PathValue("id")} }
 
-func (s *Server) register(w http.ResponseWriter, r *http.Request) {
-	var instance Instance
+// readInstance answers a bad request itself.
+func readInstance(w http.ResponseWriter, r *http.Request) (instance Instance, ok bool) {
 	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&instance)
 	if err != nil || instance.Address == "" || keyOf(r) != (key{instance.Service, instance.ID}) {
 		http.Error(w, "the body must be this instance, with its address", http.StatusBadRequest)
+		return Instance{}, false
+	}
+	return instance, true
+}
+
+func (s *Server) register(w http.ResponseWriter, r *http.Request) {
+	instance, ok := readInstance(w, r)
+	if !ok {
 		return
 	}
 	s.mu.Lock()
@@ -142,8 +150,14 @@ func (s *Server) register(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Server) renew(w http.ResponseWriter, r *http.Request) {
+	instance, ok := readInstance(w, r)
+	if !ok {
+		return
+	}
 	s.mu.Lock()
-	entry, isListed := s.entries[keyOf(r)]
+	entry := s.entries[keyOf(r)]
+	// A process that has restarted under its old ID must not keep its old address alive.
+	isListed := entry != nil && entry.Instance == instance
 	if isListed {
 		entry.age = 0
 		s.silence = 0
