@@ -11,9 +11,9 @@ import (
 
 var (
 	listen       = flag.String("listen", "localhost:8080", "the address of this server")
-	next         = flag.String("next", "http://localhost:8081", "the service that this one calls")
-	gatewayURL   = flag.String("gateway", "http://localhost:8080", "the address of the gateway")
-	collectorURL = flag.String("collector", "http://localhost:8090", "the address of the collector")
+	next         = kit.URL("next", "http://localhost:8081", "the service that this one calls")
+	gatewayURL   = kit.URL("gateway", "http://localhost:8080", "the address of the gateway")
+	collectorURL = kit.URL("collector", "http://localhost:8090", "the address of the collector")
 
 	backgroundRetry = flag.Bool("background-retry", false,
 		"a mistake: the shop retries with context.Background()")

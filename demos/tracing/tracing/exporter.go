@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -15,6 +16,9 @@ import (
 const (
 	maxQueue = 2048
 	maxBatch = 256
+	// A stranger chooses the path in a span's name. With so many characters in a name and in an
+	// error, a full batch still fits into the collector's maxBody.
+	maxText = 1000
 )
 
 // An Exporter sends spans to a collector in the background. If that is slow or down, the exporter
@@ -33,11 +37,19 @@ type Exporter struct {
 // NewExporter returns an exporter for the collector at this URL. The client must not be traced,
 // or each batch would cause another span.
 func NewExporter(url string, client *http.Client) *Exporter {
-	return &Exporter{url: url, client: client, hasBatch: make(chan struct{}, 1)}
+	// A redirect can turn the POST into a GET, whose 200 would pass for a delivery.
+	direct := *client
+	direct.CheckRedirect = func(*http.Request, []*http.Request) error {
+		return http.ErrUseLastResponse
+	}
+	url = strings.TrimSuffix(url, "/")
+	return &Exporter{url: url, client: &direct, hasBatch: make(chan struct{}, 1)}
 }
 
-// Export queues a span, or drops it if the queue is full.
+// Export queues a span, or drops it if the queue is full. It shortens a long name or error.
 func (e *Exporter) Export(span Span) {
+	span.Name = fmt.Sprintf("%.*s", maxText, span.Name)
+	span.Error = fmt.Sprintf("%.*s", maxText, span.Error)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if len(e.queue) == maxQueue {

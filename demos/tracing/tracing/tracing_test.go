@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -145,6 +146,33 @@ func TestTheCollectorForgetsTheOldest(t *testing.T) {
 	}
 	if collector.spans[0].ID != "1" || len(collector.stored) != maxSpans {
 		t.Errorf("it begins at %s, and has %d", collector.spans[0].ID, len(collector.stored))
+	}
+}
+
+func TestAHugeSpanDoesNotSinkItsBatch(t *testing.T) {
+	var collector Collector
+	exporter := NewExporter("http://c", &http.Client{Transport: direct(collector.Handler())})
+	// JSON needs six bytes for this character.
+	huge := strings.Repeat("<", maxBody/5)
+	exporter.Export(Span{TraceID: traceID, ID: "huge", Name: huge, Error: huge})
+	exportMany(exporter, 0, 9)
+	if err := exporter.Flush(t.Context()); err != nil || len(collector.Spans("")) != 10 {
+		t.Fatalf("%d of 10 spans have arrived, error: %v", len(collector.Spans("")), err)
+	}
+}
+
+func TestARedirectDoesNotPassForADelivery(t *testing.T) {
+	mux := http.NewServeMux()
+	mux.Handle("old/", http.RedirectHandler("http://new/spans", http.StatusMovedPermanently))
+	mux.Handle("new/", new(Collector).Handler())
+	byURL := func(w http.ResponseWriter, r *http.Request) {
+		r.Host = r.URL.Host
+		mux.ServeHTTP(w, r)
+	}
+	exporter := NewExporter("http://old", &http.Client{Transport: direct(http.HandlerFunc(byURL))})
+	exportMany(exporter, 0, 1)
+	if err := exporter.Flush(t.Context()); err == nil || len(exporter.queue) != 1 {
+		t.Fatalf("%d spans are still queued, error: %v", len(exporter.queue), err)
 	}
 }
 
