@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -49,6 +50,9 @@ func pay(ctx context.Context) {
 
 // audit demands that as many pages as there are slots get recommendations at the same time.
 func audit(ctx context.Context) error {
+	if *slots < 1 {
+		return errors.New("-slots must be at least 1")
+	}
 	var whole atomic.Int64
 	want := int64(*slots)
 	for tries := 0; tries < 8 && kit.Sleep(ctx, 200*time.Millisecond); tries++ {

@@ -9,8 +9,8 @@ import (
 
 var (
 	listen       = flag.String("listen", "localhost:8080", "the address of this server")
-	shopURL      = flag.String("shop", "http://localhost:8080", "the address of the shop")
-	recommendURL = flag.String("recommender", "http://localhost:8081", "the recommender's address")
+	shopURL      = kit.URL("shop", "http://localhost:8080", "the address of the shop")
+	recommendURL = kit.URL("recommender", "http://localhost:8081", "the recommender's address")
 	slots        = flag.Int("slots", 3, "how many workers may wait for recommendations")
 
 	noBulkhead = flag.Bool("no-bulkhead", false, "a mistake: only a timeout and a fallback")

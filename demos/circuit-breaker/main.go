@@ -9,8 +9,8 @@ import (
 
 var (
 	listen     = flag.String("listen", "localhost:8080", "the address of this server")
-	shopURL    = flag.String("shop", "http://localhost:8080", "the address of the shop")
-	reviewsURL = flag.String("reviews", "http://localhost:8081", "the address of the reviews")
+	shopURL    = kit.URL("shop", "http://localhost:8080", "the address of the shop")
+	reviewsURL = kit.URL("reviews", "http://localhost:8081", "the address of the reviews")
 
 	onlyFailures = flag.Bool("only-failures", false, "a mistake: slow calls count as good")
 )

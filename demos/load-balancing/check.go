@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"demos/kit"
@@ -15,7 +14,7 @@ var customer = kit.Client{Timeout: 400 * time.Millisecond}
 
 // load asks the shop for prices. If the shop has no instance left, it asks them itself.
 func load(ctx context.Context) error {
-	instances := strings.Split(*pricesURLs, ",")
+	instances := *pricesURLs
 	for round := 0; kit.Sleep(ctx, 120*time.Millisecond); round++ {
 		err := customer.Call(ctx, "GET", *shopURL+"/price", nil, nil)
 		kit.Sometimes("an-instance-fails-a-request", kit.Code(err) == http.StatusBadGateway)
@@ -41,7 +40,7 @@ func anyAnswers(ctx context.Context, instances []string, path string) bool {
 // audit runs after the faults. Each instance must get requests again, and one that then
 // deadlocks must lose them.
 func audit(ctx context.Context) error {
-	instances := strings.Split(*pricesURLs, ",")
+	instances := *pricesURLs
 	used := map[string]bool{}
 	// That is enough for an instance to pass its probes, and then for chance not to miss it.
 	for tries := 0; tries < 60 && len(used) < len(instances); tries++ {

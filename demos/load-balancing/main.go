@@ -11,9 +11,9 @@ import (
 var (
 	listen     = flag.String("listen", "localhost:8080", "the address of this server")
 	name       = flag.String("name", "prices", "the name of this instance of prices")
-	shopURL    = flag.String("shop", "http://localhost:8080", "the address of the shop")
-	dbURL      = flag.String("db", "http://localhost:8089", "the address of the database")
-	pricesURLs = flag.String("prices", "http://localhost:8081", "the instances, with commas")
+	shopURL    = kit.URL("shop", "http://localhost:8080", "the address of the shop")
+	dbURL      = kit.URL("db", "http://localhost:8089", "the address of the database")
+	pricesURLs = kit.URLs("prices", "http://localhost:8081", "the instances, with commas")
 	interval   = kit.Positive("interval", time.Second, "the time between two probes")
 
 	noDefer = flag.Bool("no-defer", false,
@@ -27,7 +27,7 @@ func main() {
 		kit.Command{Name: "tour", About: "show the pattern in one process", Run: tour},
 		kit.Command{Name: "shop", About: "ask the instances for prices", Run: runShop},
 		kit.Command{Name: "prices", About: "run one instance of prices", Run: runPrices},
-		kit.Command{Name: "db", About: "stand in for the database that probes query", Run: runDB},
+		kit.Command{Name: "db", About: "fake the database that probes query", Run: runDB},
 		kit.Command{Name: "load", About: "ask the shop until it is stopped", Run: load},
 		kit.Command{Name: "audit", About: "check which instances get requests", Run: audit},
 	)

@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"net/url"
-	"strings"
 	"time"
 
 	"demos/kit"
@@ -23,13 +20,7 @@ type shop struct {
 }
 
 func runShop(ctx context.Context) error {
-	instances := strings.Split(*pricesURLs, ",")
-	for _, instance := range instances {
-		if parsed, err := url.Parse(instance); err != nil || parsed.Host == "" {
-			return fmt.Errorf("-prices: %q is not like http://localhost:8081", instance)
-		}
-	}
-	s, err := newShop(ctx, instances, *interval, 300*time.Millisecond)
+	s, err := newShop(ctx, *pricesURLs, *interval, 300*time.Millisecond)
 	if err != nil {
 		return err
 	}

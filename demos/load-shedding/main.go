@@ -10,8 +10,8 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	searchURL = flag.String("search", "http://localhost:8080", "the address of the search")
-	indexURL  = flag.String("index", "http://localhost:8081", "the address of the index")
+	searchURL = kit.URL("search", "http://localhost:8080", "the address of the search")
+	indexURL  = kit.URL("index", "http://localhost:8081", "the address of the index")
 	every     = kit.Positive("every", 65*time.Millisecond, "the time between two requests of load")
 
 	longQueue = flag.Bool("long-queue", false, "a mistake: 1,000 requests may wait, for any time")
