@@ -63,7 +63,8 @@ func TestAStatusReachesTheCaller(t *testing.T) {
 
 func TestAnUnknownCommandIsRefused(t *testing.T) {
 	commands := []Command{{Name: "tour"}, {Name: "shop"}}
-	for args, want := range map[string]string{"": "tour", "shop": "shop", "shob": "", "shop x": ""} {
+	wants := map[string]string{"": "tour", "shop": "shop", "shob": "", "shop x": ""}
+	for args, want := range wants {
 		command, err := parse(commands, strings.Fields(args))
 		if command.Name != want || (err == nil) != (want != "") {
 			t.Errorf("%q: got %q and %v", args, command.Name, err)
