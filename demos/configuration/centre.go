@@ -33,7 +33,7 @@ func newCentre(folder string) (http.Handler, error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /settings", kit.Handler(c.watch))
 	mux.Handle("PUT /settings", kit.Handler(c.publish))
-	return mux, settings.ReadFile(c.file, &c.latest)
+	return mux, kit.ReadFile(c.file, &c.latest)
 }
 
 func (c *centre) current() (settings.Document, chan struct{}) {
@@ -68,7 +68,7 @@ func (c *centre) publish(r *http.Request) (any, error) {
 		return nil, kit.Status(http.StatusConflict, "the next revision is %d", c.latest.Number+1)
 	}
 	// If instances saw a revision that a crash then loses, they would ignore its successor.
-	if err := settings.WriteFile(c.file, next); err != nil {
+	if err := kit.WriteFile(c.file, next); err != nil {
 		return nil, err
 	}
 	c.latest = next

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
@@ -33,7 +32,7 @@ func publishNext(ctx context.Context) (int64, error) {
 // first revision has worked for a while.
 func check(ctx context.Context) error {
 	var customers sync.WaitGroup
-	for shop := range strings.SplitSeq(*shopURLs, ",") {
+	for _, shop := range *shopURLs {
 		customers.Go(func() { keepOrdering(ctx, shop) })
 	}
 	for {
@@ -73,7 +72,7 @@ func audit(ctx context.Context) error {
 		return err
 	}
 	kit.Sleep(ctx, time.Second)
-	for shop := range strings.SplitSeq(*shopURLs, ",") {
+	for _, shop := range *shopURLs {
 		var used revision
 		if err := user.Call(ctx, "POST", shop+"/orders", nil, &used); err != nil {
 			return err

@@ -9,8 +9,8 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	centreURL = flag.String("centre", "http://localhost:8081", "the address of the centre")
-	shopURLs  = flag.String("shops", "http://localhost:8080", "all instances, with commas")
+	centreURL = kit.URL("centre", "http://localhost:8081", "the address of the centre")
+	shopURLs  = kit.URLs("shops", "http://localhost:8080", "all instances, with commas")
 	folder    = flag.String("folder", ".", "where this server keeps its file")
 
 	noFile = flag.Bool("no-file", false, "a mistake: the shop has its settings only in memory")

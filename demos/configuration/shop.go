@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"os"
 	"path/filepath"
 	"sync/atomic"
 	"time"
@@ -35,6 +36,10 @@ type shop struct {
 }
 
 func runShop(ctx context.Context) error {
+	// A damaged file must not stop the shop, but a mistyped folder should.
+	if _, err := os.ReadDir(*folder); err != nil {
+		return err
+	}
 	s := newShop(kit.Client{Timeout: 700 * time.Millisecond}, *centreURL, *folder)
 	if s.settings.Current() == nil {
 		if err := s.settings.Poll(ctx); err != nil {

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// WriteFile stores a value so that a power failure leaves the old one or the new one, whole.
-func WriteFile(path string, value any) error {
+// writeFile stores a value so that a power failure leaves the old one or the new one, whole.
+func writeFile(path string, value any) error {
 	draft, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
@@ -25,8 +25,8 @@ func WriteFile(path string, value any) error {
 	return syncFolder(path)
 }
 
-// ReadFile leaves the value as it is if there is no file yet.
-func ReadFile(path string, value any) error {
+// readFile leaves the value as it is if there is no file yet.
+func readFile(path string, value any) error {
 	data, err := os.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(data, value)

@@ -4,18 +4,23 @@
 package settings
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
-const maxPause = 400 * time.Millisecond
+const (
+	maxPause = 400 * time.Millisecond // after an error
+	minPoll  = 100 * time.Millisecond // the shortest time between two polls without news
+)
 
 // A Revision is one state of all settings. A rollback is a new revision with the old values.
 type Revision[T any] struct {
@@ -40,16 +45,25 @@ type Client[T Values] struct {
 	// File is where the last good revision is kept. Without one, nothing is kept.
 	File string
 
-	current atomic.Pointer[Revision[T]]
+	current atomic.Pointer[adopted[T]]
 	seen    int64 // the highest revision that was offered, valid or not
 	onTrial int64 // the revision that was current at the last checkpoint
 	saved   int64
 }
 
+type adopted[T any] struct {
+	Revision[T]
+	// The file gets the centre's text, since the next version of the program may know more fields.
+	document Document
+}
+
 // Current returns the settings, or nil if there are none yet. Call it once for each request,
 // since a change can fall between two calls, and do not change the result.
 func (c *Client[T]) Current() *Revision[T] {
-	return c.current.Load()
+	if current := c.current.Load(); current != nil {
+		return &current.Revision
+	}
+	return nil
 }
 
 // Load adopts the revision in the file, if there is one.
@@ -58,7 +72,7 @@ func (c *Client[T]) Load() error {
 		return nil
 	}
 	var document Document
-	if err := ReadFile(c.File, &document); err != nil {
+	if err := readFile(c.File, &document); err != nil {
 		return err
 	}
 	return c.adopt(document)
@@ -81,22 +95,31 @@ func (c *Client[T]) adopt(document Document) error {
 	}
 	// An invalid revision counts as seen, or the centre would offer it again at once, for ever.
 	c.seen = document.Number
-	next := Revision[T]{Number: document.Number}
-	err := json.Unmarshal(document.Values, &next.Values)
+	values, err := decode[T](document.Values)
 	if err == nil {
-		err = next.Values.Validate()
+		err = values.Validate()
 	}
 	if err != nil {
 		return fmt.Errorf("refuse revision %d: %w", document.Number, err)
 	}
-	c.current.Store(&next)
+	document.Values = slices.Clone(document.Values)
+	c.current.Store(&adopted[T]{Revision[T]{document.Number, values}, document})
 	return nil
+}
+
+func decode[T any](text []byte) (values T, err error) {
+	// Unmarshal accepts null, which would set each setting to zero.
+	if string(bytes.TrimSpace(text)) == "null" {
+		return values, errors.New("it has no values")
+	}
+	err = json.Unmarshal(text, &values)
+	return values, err
 }
 
 // Checkpoint saves the current revision if it works, and was current at the last checkpoint too.
 // If each revision were saved at once, a restart would load a harmful one again.
 func (c *Client[T]) Checkpoint() error {
-	current := c.Current()
+	current := c.current.Load()
 	if current == nil || current.Number == c.saved || c.File == "" {
 		return nil
 	}
@@ -104,7 +127,7 @@ func (c *Client[T]) Checkpoint() error {
 		c.onTrial = current.Number
 		return nil
 	}
-	if err := WriteFile(c.File, current); err != nil {
+	if err := writeFile(c.File, current.document); err != nil {
 		return fmt.Errorf("save revision %d: %w", current.Number, err)
 	}
 	c.saved = current.Number
@@ -126,10 +149,15 @@ func (c *Client[T]) Run(ctx context.Context, trial time.Duration) error {
 		}
 	})
 	for ctx.Err() == nil {
+		seen := c.seen
+		begun := time.Now()
 		if err := c.Poll(ctx); err != nil && ctx.Err() == nil {
 			slog.Warn("the settings stay as they are", "err", err)
 			// The pause is random, so that not all instances return to the centre together.
 			sleep(ctx, rand.N(maxPause))
+		} else if c.seen == seen {
+			// A centre that does not hold the request would otherwise be asked without a break.
+			sleep(ctx, minPoll-time.Since(begun))
 		}
 	}
 	return nil

@@ -42,7 +42,8 @@ func TestOnlyANewerValidRevisionIsAdopted(t *testing.T) {
 		{1, "10", false, 20},
 		{3, "-1", true, 20},
 		{4, `"many"`, true, 20},
-		{5, "10", false, 10},
+		{5, "null", true, 20},
+		{6, "10", false, 10},
 	} {
 		err := offer(&c, step.number, step.values)
 		if (err != nil) != step.isRefused || c.Current().Values != step.want {
@@ -92,6 +93,42 @@ func TestRunOutlastsAnOutage(t *testing.T) {
 		defer cancel()
 		if err := c.Run(ctx, time.Second); err != nil || c.Current() == nil {
 			t.Fatalf("has %v, error %v", c.Current(), err)
+		}
+	})
+}
+
+type oldValues struct{ Size int }
+type newValues struct{ Size, Depth int }
+
+func (oldValues) Validate() error { return nil }
+func (newValues) Validate() error { return nil }
+
+func TestTheFileKeepsFieldsThatOnlyTheNextVersionKnows(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "settings.json")
+	old := settings.Client[oldValues]{File: file, Works: func(int64) bool { return true }}
+	old.Fetch = func(context.Context, int64) (settings.Document, error) {
+		return settings.Document{Number: 1, Values: []byte(`{"Size": 1, "Depth": 2}`)}, nil
+	}
+	next := settings.Client[newValues]{File: file}
+	err := errors.Join(old.Poll(t.Context()), old.Checkpoint(), old.Checkpoint(), next.Load())
+	if err != nil || next.Current().Values.Depth != 2 {
+		t.Fatalf("loaded %v, error %v", next.Current(), err)
+	}
+}
+
+func TestACentreThatAnswersAtOnceIsNotFlooded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		fetches := 0
+		c := client{Works: func(int64) bool { return true }}
+		c.Fetch = func(context.Context, int64) (settings.Document, error) {
+			fetches++
+			time.Sleep(time.Millisecond)
+			return settings.Document{Number: 1, Values: []byte("10")}, nil
+		}
+		if err := c.Run(ctx, time.Second); err != nil || fetches > 20 {
+			t.Fatalf("%d fetches, error %v", fetches, err)
 		}
 	})
 }
