@@ -12,7 +12,7 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	routerURL = flag.String("router", "http://localhost:8080", "the address of the router")
+	routerURL = kit.URL("router", "http://localhost:8080", "the address of the router")
 	versions  = flag.String("versions", "v1=localhost:8081,v2=localhost:8082,v3=localhost:8083",
 		"the address of each version; the router begins with v1")
 	stateFile = flag.String("state", "release.json", "where the router keeps the release")

@@ -37,6 +37,9 @@ func runRouter(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if stable := releases.State().Stable; addresses[stable] == "" {
+		return fmt.Errorf("-versions lacks the stable version %s", stable)
+	}
 	go releases.Run(ctx, 100*time.Millisecond)
 	return kit.Serve(ctx, *listen, router{releases, addresses, 100 * time.Millisecond}.routes())
 }

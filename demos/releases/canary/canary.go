@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unicode/utf8"
 )
 
 // ErrConflict says that another release is running, or has taken the number.
@@ -85,11 +86,16 @@ func New(policy Policy, state State, save func(State) error) (*Controller, error
 	if err := policy.validate(); err != nil {
 		return nil, err
 	}
-	if state.Stable == "" || save == nil {
-		return nil, errors.New("a controller needs a stable version, and a way to save its state")
+	if !isName(state.Stable) || save == nil {
+		return nil, errors.New("a controller needs a stable version in UTF-8, and a way to save")
 	}
 	policy.Steps = slices.Clone(policy.Steps)
 	return &Controller{policy: policy, state: state, save: save}, nil
+}
+
+// isName refuses what JSON would change, and so make another version after a restart.
+func isName(version string) bool {
+	return version != "" && utf8.ValidString(version)
 }
 
 // State returns the current state, whose Route chooses the version for a request.
@@ -106,8 +112,8 @@ func (c *Controller) Start(release int, candidate string) error {
 	defer c.changing.Unlock()
 	state := c.State()
 	switch {
-	case candidate == "":
-		return errors.New("a release needs a candidate")
+	case !isName(candidate):
+		return errors.New("a release needs a candidate, named in UTF-8")
 	case release == state.Release && candidate == state.Candidate:
 		return nil
 	case release <= state.Release || state.Phase == Running || candidate == state.Stable:

@@ -132,6 +132,28 @@ func TestBadPoliciesAreRefused(t *testing.T) {
 	}
 }
 
+func TestARefusedOpenLeavesNoFileThatSpoilsTheNext(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "release.json")
+	if _, err := canary.Open(path, policy, ""); err == nil {
+		t.Error("no stable version was accepted")
+	}
+	c, err := canary.Open(path, policy, "v1")
+	must(t, err)
+	expect(t, c, "", 0, "v1")
+}
+
+func TestAVersionThatTheFileWouldChangeIsRefused(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "release.json")
+	if _, err := canary.Open(path, policy, "v\xff"); err == nil {
+		t.Error("accepted as the stable version")
+	}
+	c, err := canary.Open(path, policy, "v1")
+	must(t, err)
+	if c.Start(1, "v\xff") == nil {
+		t.Error("accepted as the candidate")
+	}
+}
+
 func BenchmarkRouteAndRecord(b *testing.B) {
 	c := start(b, new(error))
 	for b.Loop() {

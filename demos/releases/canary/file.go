@@ -20,11 +20,15 @@ func Open(path string, policy Policy, stable string) (*Controller, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the release in %s: %w", path, err)
 	}
+	controller, err := New(policy, state, func(state State) error { return save(path, state) })
+	if err != nil {
+		return nil, err
+	}
 	// The last process may have been killed before its sync, so save what it left before acting.
 	if err := save(path, state); err != nil {
 		return nil, fmt.Errorf("save the release: %w", err)
 	}
-	return New(policy, state, func(state State) error { return save(path, state) })
+	return controller, nil
 }
 
 // save replaces the file in one step, so a power failure leaves the old state or the new one.
