@@ -9,8 +9,8 @@ import (
 
 var (
 	listen      = flag.String("listen", "localhost:8080", "the address of this server")
-	platformURL = flag.String("platform", "http://localhost:8080", "the address of the platform")
-	storeURL    = flag.String("store", "http://localhost:8081", "the address of the store")
+	platformURL = kit.URL("platform", "http://localhost:8080", "the address of the platform")
+	storeURL    = kit.URL("store", "http://localhost:8081", "the address of the store")
 	folder      = flag.String("folder", "reports", "where the store keeps the reports")
 
 	noDrain    = flag.Bool("no-drain", false, "a mistake: instances are stopped while they work")

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
+	"regexp"
 	"time"
 
 	"demos/autoscaling/scale"
@@ -12,6 +12,9 @@ import (
 )
 
 const maxInstances = 3
+
+// An ID becomes part of a URL, and the name of a file.
+var reportID = regexp.MustCompile(`^[\w-]{1,100}$`)
 
 func runPlatform(ctx context.Context) error {
 	routes, stop, err := startPlatform(*storeURL, 2*time.Second)
@@ -40,9 +43,12 @@ func startPlatform(store string, timeout time.Duration) (_ http.Handler, stop fu
 		return pool.Size(), nil
 	}))
 	mux.Handle("PUT /reports/{id}", kit.Handler(func(r *http.Request) (any, error) {
+		if !reportID.MatchString(r.PathValue("id")) {
+			return nil, kit.Status(http.StatusBadRequest, "an ID must match %v", reportID)
+		}
 		ctx, cancel := context.WithTimeout(r.Context(), timeout)
 		defer cancel()
-		return "done", forward(ctx, pool, url.PathEscape(r.PathValue("id")))
+		return "done", forward(ctx, pool, r.PathValue("id"))
 	}))
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan struct{})

@@ -17,7 +17,7 @@ const (
 
 type reportService struct{ store string }
 
-// run is one instance. It stands for a container: when ctx ends, so does all that it was doing.
+// run is one instance. It fakes a container: when ctx ends, so does all that it was doing.
 func (s reportService) run(ctx context.Context, ready func(address string)) error {
 	if !kit.Sleep(ctx, startTime) {
 		return nil

@@ -1,7 +1,6 @@
 package scale
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -39,7 +38,26 @@ type instance struct {
 	address    string // is empty while it starts
 	busy       int
 	isDraining bool
-	stop       context.CancelFunc
+	isStopped  bool
+	cancel     context.CancelFunc
+}
+
+// stop needs the pool's lock.
+func (in *instance) stop() {
+	in.isStopped = true
+	in.cancel()
+}
+
+// worth says which instances to keep: first the busy, then the idle, then those that start.
+func (in *instance) worth() int {
+	switch {
+	case in.isDraining:
+		return 0
+	case in.address == "":
+		return 1
+	default:
+		return 2 + in.busy
+	}
 }
 
 // NewPool returns a pool without instances.
@@ -67,8 +85,8 @@ func (p *Pool) Run(ctx context.Context) {
 	defer running.Wait()
 	for ctx.Err() == nil {
 		for range p.resize() {
-			instanceCtx, stop := context.WithCancel(ctx)
-			in := &instance{stop: stop}
+			instanceCtx, cancel := context.WithCancel(ctx)
+			in := &instance{cancel: cancel}
 			p.change(func() { p.instances = append(p.instances, in) })
 			running.Go(func() { p.run(instanceCtx, in) })
 		}
@@ -88,23 +106,25 @@ func (p *Pool) resize() (missing int) {
 	desired := p.config.Scaler.Desired(time.Now(), p.peak)
 	p.peak = p.inFlight
 	// Instances that are still starting count, or each look would order them again.
-	wanted := slices.DeleteFunc(slices.Clone(p.instances), func(in *instance) bool {
-		return in.isDraining
+	alive := slices.DeleteFunc(slices.Clone(p.instances), func(in *instance) bool {
+		return in.isStopped
 	})
-	slices.SortStableFunc(wanted, func(a, b *instance) int { return cmp.Compare(b.busy, a.busy) })
-	for _, in := range wanted[min(desired, len(wanted)):] {
-		// It gets no new request, and its last one stops it.
-		in.isDraining = true
-		if in.busy == 0 || p.config.UnsafeNoDrain {
+	slices.SortStableFunc(alive, func(a, b *instance) int { return b.worth() - a.worth() })
+	for index, in := range alive {
+		// One that drains gets no new request, and its last one stops it, unless the demand
+		// returns before that.
+		in.isDraining = index >= desired
+		if in.isDraining && (in.busy == 0 || p.config.UnsafeNoDrain) {
 			in.stop()
 		}
 	}
-	// An instance that drains still has its connections, so it counts against the maximum.
-	return min(desired-len(wanted), p.config.Scaler.Max-len(p.instances))
+	p.notify()
+	// An instance that is stopping still has its connections, so it counts against the maximum.
+	return min(desired-len(alive), p.config.Scaler.Max-len(p.instances))
 }
 
 func (p *Pool) run(ctx context.Context, in *instance) {
-	defer in.stop()
+	defer in.cancel()
 	err := p.config.Instance(ctx, func(address string) {
 		p.change(func() { in.address = address })
 	})
@@ -121,6 +141,10 @@ func (p *Pool) change(edit func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	edit()
+	p.notify()
+}
+
+func (p *Pool) notify() {
 	close(p.changed)
 	p.changed = make(chan struct{})
 }

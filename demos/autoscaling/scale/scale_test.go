@@ -3,6 +3,7 @@ package scale_test
 import (
 	"context"
 	"errors"
+	"math"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -99,6 +100,62 @@ func TestABurstIsLimitedAndItsInstancesDrain(t *testing.T) {
 		requests.Wait()
 		synctest.Wait()
 		expect(t, "instances afterwards", pool.Size(), 1)
+	})
+}
+
+func TestExtremeTargetsGiveAnInstance(t *testing.T) {
+	for _, target := range []int{math.MaxInt, 0} {
+		scaler := scale.Scaler{Target: target, Max: 1}
+		expect(t, "instances", scaler.Desired(time.Unix(0, 0), 2), 1)
+	}
+}
+
+func TestANewBurstTakesADrainingInstanceBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool := start(t, 0)
+		var long, short sync.WaitGroup
+		defer long.Wait()
+		send := func(requests *sync.WaitGroup, count int, d time.Duration) {
+			for range count {
+				requests.Go(func() { expect(t, "error", pool.Do(t.Context(), work(d)), nil) })
+			}
+		}
+		send(&short, 4, time.Second)
+		short.Wait()
+		// Each instance gets one of these, and one of the two then drains.
+		send(&long, 2, time.Minute)
+		time.Sleep(5 * time.Second)
+		begun := time.Now()
+		send(&short, 2, 10*time.Second)
+		short.Wait()
+		expect(t, "served side by side", time.Since(begun) < 11*time.Second, true)
+	})
+}
+
+func TestAStartingInstanceGoesBeforeAReadyOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var starts atomic.Int32
+		pool, err := scale.NewPool(scale.Config{
+			Scaler: scale.Scaler{Target: 1, Min: 1, Max: 2},
+			Limit:  2, MaxInFlight: 2, Interval: time.Second,
+			Instance: func(ctx context.Context, ready func(string)) error {
+				if starts.Add(1) > 1 {
+					ready("the second")
+				}
+				<-ctx.Done()
+				return nil
+			},
+		})
+		expect(t, "error", err, nil)
+		go pool.Run(t.Context())
+		synctest.Wait()
+		for range 2 {
+			go pool.Do(t.Context(), work(0))
+		}
+		time.Sleep(time.Minute)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+		defer cancel()
+		expect(t, "error", pool.Do(ctx, work(0)), nil)
 	})
 }
 

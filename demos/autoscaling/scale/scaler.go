@@ -4,6 +4,7 @@
 package scale
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -24,7 +25,7 @@ type proposal struct {
 
 // Desired goes up at once, and down only to the highest number of the last Window.
 func (s *Scaler) Desired(now time.Time, inFlight int) int {
-	needed := (inFlight + s.Target - 1) / s.Target
+	needed := int(math.Ceil(float64(inFlight) / float64(max(s.Target, 1))))
 	// A proposal that is too old, or no higher than the new one, can never be the highest again.
 	s.recent = slices.DeleteFunc(s.recent, func(old proposal) bool {
 		return now.Sub(old.at) >= s.Window || old.instances <= needed
