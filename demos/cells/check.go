@@ -86,6 +86,9 @@ func flood(ctx context.Context) error {
 		}
 	}
 	kit.Sometimes("a-flood-takes-its-tenant-down", served["a"] == "")
+	// Cells alone would pass the rest of this check, with one shard for all tenants of a cell.
+	kit.Sometimes("a-flood-spares-a-tenant-of-its-cell",
+		served["a"] == "" && (served["b"] != "" || served["c"] != ""))
 	isSpared := func(server string) bool { return !slices.Contains(flooded, server) }
 	for _, tenant := range tenants {
 		if slices.ContainsFunc(reached[tenant], isSpared) {

@@ -11,9 +11,9 @@ var (
 	listen     = flag.String("listen", "localhost:8080", "the address of this server")
 	name       = flag.String("name", "server", "the name of this server, which its answers show")
 	layoutFile = flag.String("layout", "layout.json", "the file with the cells and the tenants")
-	routerURL  = flag.String("router", "http://localhost:8080", "the address of the router")
+	routerURL  = kit.URL("router", "http://localhost:8080", "the address of the router")
 
-	failOver = flag.Bool("fail-over", false, "a mistake: any server stands in for a dead one")
+	failOver = flag.Bool("fail-over", false, "a mistake: any server replaces a dead one")
 )
 
 func main() {

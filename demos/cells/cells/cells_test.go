@@ -93,6 +93,7 @@ func TestBadLayoutsAndUnknownTenantsAreRefused(t *testing.T) {
 		"no shard":      func(l *Layout) { l.ShardSize = 0 },
 		"a small cell":  func(l *Layout) { l.ShardSize = 5 },
 		"shared server": func(l *Layout) { l.Cells["west"] = eight[3:] },
+		"no name":       func(l *Layout) { l.Cells["west"] = []string{"", "5"} },
 		"no such cell":  func(l *Layout) { l.Tenants["a"] = "north" },
 	} {
 		bad := layout()
@@ -103,6 +104,15 @@ func TestBadLayoutsAndUnknownTenantsAreRefused(t *testing.T) {
 	}
 	if err := open(t).Do(t.Context(), "z", answer); !errors.Is(err, ErrUnknownTenant) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestAShardHasNoServerTwice(t *testing.T) {
+	if shard := Shard("a", []string{"1", "1"}, 2); len(shard) != 1 {
+		t.Errorf("got %v", shard)
+	}
+	if shard := Shard("a", eight, -1); len(shard) != 0 {
+		t.Errorf("got %v", shard)
 	}
 }
 

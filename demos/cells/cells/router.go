@@ -51,6 +51,9 @@ func New(layout Layout, timeout time.Duration, maxInFlight int) (*Router, error)
 			return nil, fmt.Errorf("the cell %q has fewer servers than a shard", cell)
 		}
 		for _, server := range servers {
+			if server == "" {
+				return nil, fmt.Errorf("a server of the cell %q has no name", cell)
+			}
 			if isListed[server] {
 				return nil, fmt.Errorf("the server %q is listed twice", server)
 			}

@@ -3,6 +3,7 @@ package cells
 import (
 	"bytes"
 	"crypto/sha256"
+	"maps"
 	"slices"
 )
 
@@ -15,8 +16,8 @@ func Shard(tenant string, servers []string, size int) []string {
 		hash := sha256.Sum256([]byte(tenant + "\x00" + server))
 		hashes[server] = hash[:]
 	}
-	ranked := slices.SortedFunc(slices.Values(servers), func(a, b string) int {
+	ranked := slices.SortedFunc(maps.Keys(hashes), func(a, b string) int {
 		return bytes.Compare(hashes[b], hashes[a])
 	})
-	return ranked[:min(size, len(ranked))]
+	return ranked[:min(max(size, 0), len(ranked))]
 }
