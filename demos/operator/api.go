@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"demos/kit"
 	"demos/operator/controller"
@@ -31,10 +32,10 @@ type apiServer struct {
 
 func runAPI(ctx context.Context) error {
 	var state snapshot
-	if err := readFile(*file, &state); err != nil {
+	if err := kit.ReadFile(*file, &state); err != nil {
 		return err
 	}
-	save := func(next snapshot) error { return writeFile(*file, next) }
+	save := func(next snapshot) error { return kit.WriteFile(*file, next) }
 	return kit.Serve(ctx, *listen, newAPI(state, save))
 }
 
@@ -69,6 +70,10 @@ func (s *apiServer) list(r *http.Request) (any, error) {
 // write needs the version that the caller has read, or 0 for an object that must not exist yet.
 func (s *apiServer) write(r *http.Request) (any, error) {
 	name := r.PathValue("name")
+	if !utf8.ValidString(name) {
+		// JSON would list the object under another name, by which nobody could delete it.
+		return nil, kit.Status(http.StatusBadRequest, "the name is not UTF-8")
+	}
 	written, err := kit.Body[object](r)
 	if err != nil {
 		return nil, err

@@ -9,7 +9,7 @@ import (
 
 var (
 	listen = flag.String("listen", "localhost:8080", "the address of this server")
-	apiURL = flag.String("api", "http://localhost:8080", "the address of the API server")
+	apiURL = kit.URL("api", "http://localhost:8080", "the address of the API server")
 	file   = flag.String("file", "objects.json", "where the API server keeps its objects")
 
 	noRequeue = flag.Bool("no-requeue", false, "a mistake: only an event causes a pass")

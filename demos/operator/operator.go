@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -36,6 +37,10 @@ func (o operator) fetch(ctx context.Context, after int64) (state snapshot, err e
 	return state, err
 }
 
+func (o operator) write(ctx context.Context, method, name string, body object) error {
+	return o.client.Call(ctx, method, o.api+"/objects/"+url.PathEscape(name), body, nil)
+}
+
 func (o operator) pass(ctx context.Context, cluster string, state snapshot) error {
 	err := o.reconcile(ctx, cluster, state)
 	if err != nil && *noRequeue {
@@ -54,14 +59,18 @@ func (o operator) reconcile(ctx context.Context, cluster string, state snapshot)
 		// If the cache does not show a new member yet, the server refuses a second of this name.
 		name := fmt.Sprintf("%s-%d", cluster, index)
 		desired[name] = true
-		if _, exists := state.Objects[name]; !exists {
-			return o.client.Call(ctx, "PUT", o.api+"/objects/"+name, object{Owner: cluster}, nil)
+		member, exists := state.Objects[name]
+		if !exists {
+			return o.write(ctx, "PUT", name, object{Owner: cluster})
+		}
+		if member.Owner != cluster {
+			return fmt.Errorf("%s is taken by an object that is no member of %s", name, cluster)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(state.Objects)) {
 		if member := state.Objects[name]; member.Owner == cluster && !desired[name] {
 			// The member's version goes along, so a late deletion cannot hit its successor.
-			return o.client.Call(ctx, "DELETE", o.api+"/objects/"+name, member, nil)
+			return o.write(ctx, "DELETE", name, member)
 		}
 	}
 	return nil

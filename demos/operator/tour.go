@@ -30,7 +30,7 @@ func tour(ctx context.Context) error {
 	for _, size := range []uint8{3, 4} {
 		fmt.Printf("The user asks for %d members.\n", size)
 		cluster := object{Version: state.Objects["db"].Version, Spec: spec{size}}
-		if err := o.client.Call(ctx, "PUT", o.api+"/objects/db", cluster, nil); err != nil {
+		if err := o.write(ctx, "PUT", "db", cluster); err != nil {
 			return err
 		}
 		for failure := error(nil); ; {

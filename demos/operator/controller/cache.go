@@ -3,15 +3,19 @@ package controller
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
 )
 
+// retryPause is the shortest time between two requests that bring nothing new.
+const retryPause = 200 * time.Millisecond
+
 // An Object is what an API server stores under a name.
 type Object[T any] struct {
 	Owner   string `json:"owner,omitempty"`
-	Version int64  `json:"version"` // changes with each write, and is never reused
+	Version int64  `json:"version"` // is above 0, changes with each write, and is never reused
 	Spec    T      `json:"spec"`
 }
 
@@ -35,26 +39,34 @@ func (c *Cache[T]) Snapshot() Snapshot[T] {
 }
 
 // Watch keeps the cache current until ctx ends. For each object that is new, changed or gone, it
-// calls changed with the name of its owner, or with its own if it has none.
+// calls changed with the name of its owner, or with its own if it has none. If it has
+// missed a version, it does so for all objects.
 func (c *Cache[T]) Watch(ctx context.Context, changed func(name string)) {
 	for ctx.Err() == nil {
 		old := c.Snapshot()
+		pause := time.After(retryPause)
 		next, err := c.Fetch(ctx, old.Version)
+		if err == nil && next.Version < old.Version {
+			// A server that lags must not take the cache back in time.
+			err = fmt.Errorf("the server is at version %d, behind %d", next.Version, old.Version)
+		}
 		if err != nil && ctx.Err() == nil {
 			slog.Warn("the watch will start again", "err", err)
+		}
+		if err != nil || next.Version == old.Version {
 			select {
 			case <-ctx.Done():
-			case <-time.After(200 * time.Millisecond):
+			case <-pause:
 			}
-		}
-		// A server that lags must not take the cache back in time.
-		if err != nil || next.Version <= old.Version {
 			continue
 		}
 		c.latest.Store(&next)
+		// A member that was created and deleted in between is in neither snapshot, but its owner
+		// is waiting for that event.
+		hasMissed := next.Version > old.Version+1
 		for _, objects := range []map[string]Object[T]{old.Objects, next.Objects} {
 			for name, object := range objects {
-				if old.Objects[name].Version != next.Objects[name].Version {
+				if hasMissed || old.Objects[name].Version != next.Objects[name].Version {
 					changed(cmp.Or(object.Owner, name))
 				}
 			}

@@ -83,6 +83,43 @@ func TestTheCacheReportsADeletionAndNeverGoesBack(t *testing.T) {
 	}
 }
 
+// The operator has created db-0 and waits for that event, but somebody has deleted db-0 again.
+func TestChangesThatCancelEachOtherCauseAPass(t *testing.T) {
+	type snapshot = controller.Snapshot[int]
+	objects := map[string]controller.Object[int]{"db": {Version: 1}}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	cache := controller.Cache[int]{Fetch: func(_ context.Context, after int64) (snapshot, error) {
+		if after == 0 {
+			return snapshot{Version: 1, Objects: objects}, nil
+		}
+		cancel()
+		return snapshot{Version: 3, Objects: objects}, nil
+	}}
+	var last int64
+	cache.Watch(ctx, func(string) { last = cache.Snapshot().Version })
+	if last != 3 {
+		t.Fatalf("the last event came at the version %d", last)
+	}
+}
+
+func TestAServerThatAnswersAtOnceIsNotFlooded(t *testing.T) {
+	type snapshot = controller.Snapshot[int]
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		fetches := 0
+		cache := controller.Cache[int]{Fetch: func(context.Context, int64) (snapshot, error) {
+			fetches++
+			time.Sleep(time.Millisecond)
+			return snapshot{}, nil
+		}}
+		if cache.Watch(ctx, func(string) {}); fetches > 10 {
+			t.Fatalf("%d fetches", fetches)
+		}
+	})
+}
+
 func BenchmarkPass(b *testing.B) {
 	var queue controller.Queue
 	passes := make(chan struct{})

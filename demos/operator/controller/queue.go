@@ -93,6 +93,9 @@ func (q *Queue) finish(name string, err error) {
 	it.isRunning = false
 	switch {
 	case it.isDue:
+		if err != nil {
+			slog.Warn("the pass will be repeated at once", "name", name, "err", err)
+		}
 		q.waiting = append(q.waiting, name)
 		q.added.Signal()
 	case err != nil:
