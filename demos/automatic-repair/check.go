@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"demos/kit"
@@ -12,7 +11,7 @@ import (
 // The scenario's faults begin after the time that it allows for that repair.
 func check(ctx context.Context) error {
 	client := kit.Client{Timeout: 300 * time.Millisecond}
-	shops := strings.Split(*shopURLs, ",")
+	shops := *shopURLs
 	if err := client.Call(ctx, "POST", shops[0]+"/leak", nil, nil); err != nil {
 		return err
 	}
@@ -23,7 +22,8 @@ func check(ctx context.Context) error {
 	if err := client.Call(ctx, "GET", shops[0]+"/status", nil, &first); err != nil {
 		return err
 	}
-	kit.Always("a-leak-is-repaired", !first.Leaks, "%s leaks: %t", shops[0], first.Leaks)
+	kit.Always("a-leak-is-repaired", !first.Leaks && first.Restarts > 0,
+		"%s leaks: %t, after %d restarts", shops[0], first.Leaks, first.Restarts)
 
 	// An instance that is killed forgets its count, so the total is a lower bound.
 	total := first.Restarts

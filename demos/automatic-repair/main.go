@@ -9,8 +9,8 @@ import (
 
 var (
 	listen      = flag.String("listen", "localhost:8080", "the address of this server")
-	databaseURL = flag.String("database", "http://localhost:8081", "the address of the database")
-	shopURLs    = flag.String("shops", "http://localhost:8080", "all instances, with commas")
+	databaseURL = kit.URL("database", "http://localhost:8081", "the address of the database")
+	shopURLs    = kit.URLs("shops", "http://localhost:8080", "all instances, with commas")
 	file        = flag.String("file", "repairs.json", "where the guard keeps its record")
 
 	noLimit = flag.Bool("no-limit", false, "a mistake: each slow instance is restarted")

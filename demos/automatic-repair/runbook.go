@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"math"
-	"strings"
 	"time"
 
 	"demos/automatic-repair/repair"
@@ -15,7 +14,7 @@ const restartLimit = 2
 
 func runRunbook(ctx context.Context) error {
 	client := kit.Client{Timeout: 150 * time.Millisecond}
-	runbook, err := newRunbook(client, strings.Split(*shopURLs, ","), *file)
+	runbook, err := newRunbook(client, *shopURLs, *file)
 	if err != nil {
 		return err
 	}
@@ -27,9 +26,9 @@ func newRunbook(client kit.Client, shops []string, path string) (*repair.Runbook
 	guard := &repair.Guard{
 		Limit:  restartLimit,
 		Window: 10 * time.Minute,
-		Save:   func(record []repair.Action) error { return writeFile(path, record) },
+		Save:   func(record []repair.Action) error { return kit.WriteFile(path, record) },
 	}
-	if err := readFile(path, &guard.Record); err != nil {
+	if err := kit.ReadFile(path, &guard.Record); err != nil {
 		return nil, err
 	}
 	if *noLimit {

@@ -66,6 +66,30 @@ func TestARepairNeedsFailuresInARowAndACooldown(t *testing.T) {
 	})
 }
 
+func brokenTargets(targets ...string) *repair.Runbook {
+	return &repair.Runbook{
+		Targets:  targets,
+		Check:    func(context.Context, string) error { return errBroken },
+		Repair:   func(context.Context, string) error { return nil },
+		Cooldown: time.Hour,
+		Guard:    &repair.Guard{Limit: 9, Window: time.Hour, Save: discard},
+	}
+}
+
+func TestATargetThatIsListedTwiceIsRepairedOnce(t *testing.T) {
+	if outcomes := brokenTargets("a", "b", "a").Round(t.Context()); len(outcomes) != 2 {
+		t.Fatalf("got %v", outcomes)
+	}
+}
+
+func TestWithoutAGuardARepairIsRefused(t *testing.T) {
+	runbook := brokenTargets("a")
+	runbook.Guard = nil
+	if outcomes := runbook.Round(t.Context()); len(outcomes) != 1 || outcomes[0].Err == nil {
+		t.Fatalf("got %v", outcomes)
+	}
+}
+
 func BenchmarkAllow(b *testing.B) {
 	guard := repair.Guard{Limit: 10, Window: time.Hour, Save: discard}
 	for b.Loop() {

@@ -2,8 +2,11 @@ package repair
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 )
@@ -52,15 +55,29 @@ func (r *Runbook) Round(ctx context.Context) (outcomes []Outcome) {
 		r.failed = map[string]int{}
 		r.repaired = map[string]time.Time{}
 	}
-	symptoms := make([]error, len(r.Targets))
+	// A target that is listed twice would be repaired twice.
+	var targets []string
+	for _, target := range r.Targets {
+		if !slices.Contains(targets, target) {
+			targets = append(targets, target)
+		}
+	}
+	// Targets may change between rounds, so forget what no longer matters.
+	maps.DeleteFunc(r.failed, func(target string, _ int) bool {
+		return !slices.Contains(targets, target)
+	})
+	maps.DeleteFunc(r.repaired, func(_ string, at time.Time) bool {
+		return time.Since(at) >= r.Cooldown
+	})
+	symptoms := make([]error, len(targets))
 	var checks sync.WaitGroup
-	for index, target := range r.Targets {
-		if time.Since(r.repaired[target]) >= r.Cooldown {
+	for index, target := range targets {
+		if _, isCoolingDown := r.repaired[target]; !isCoolingDown {
 			checks.Go(func() { symptoms[index] = r.Check(ctx, target) })
 		}
 	}
 	checks.Wait()
-	for index, target := range r.Targets {
+	for index, target := range targets {
 		// A check that our own shutdown has cut off says nothing about the target.
 		if symptoms[index] == nil || ctx.Err() != nil {
 			delete(r.failed, target)
@@ -74,6 +91,9 @@ func (r *Runbook) Round(ctx context.Context) (outcomes []Outcome) {
 }
 
 func (r *Runbook) repair(ctx context.Context, target string) error {
+	if r.Guard == nil || r.Repair == nil {
+		return errors.New("the runbook needs a Guard and a Repair")
+	}
 	if err := r.Guard.Allow(target); err != nil {
 		return err
 	}
