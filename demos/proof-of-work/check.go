@@ -44,7 +44,9 @@ func check(ctx context.Context) error {
 		for i := range all {
 			pay(i, last.Coin, last.To)
 		}
-		kit.Sleep(ctx, 300*time.Millisecond)
+		if !kit.Sleep(ctx, 300*time.Millisecond) {
+			return ctx.Err()
+		}
 		for _, miner := range all {
 			views = append(views, look(ctx, miner))
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -32,6 +34,15 @@ func newMiner(name string) (miner, error) {
 }
 
 func runMiner(ctx context.Context) error {
+	// A miner notices other blocks, and the order to stop, only between two ticks.
+	if *tries < 1 || *tries > 100_000 {
+		return errors.New("-tries must be from 1 to 100000")
+	}
+	for other := range strings.SplitSeq(*miners, ",") {
+		if _, _, err := net.SplitHostPort(other); err != nil {
+			return fmt.Errorf("-miners needs addresses such as localhost:8081: %w", err)
+		}
+	}
 	name := cmp.Or(*self, *listen)
 	m, err := newMiner(name)
 	if err != nil {
@@ -70,32 +81,31 @@ func (m miner) work(ctx context.Context) {
 
 func (m miner) routes() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("POST /payments", kit.Handler(func(r *http.Request) (any, error) {
-		payment, err := kit.Body[chain.Payment](r)
-		if err == nil && !m.node.Submit(payment) {
-			err = kit.Status(http.StatusConflict, "the coin is spent")
-		}
-		return "waiting for a block", err
-	}))
-	mux.Handle("POST /blocks", kit.Handler(func(r *http.Request) (any, error) {
-		blocks, err := kit.Body[[]chain.Block](r)
-		if err != nil {
-			return nil, err
-		}
-		for _, block := range blocks {
-			if err := m.node.Add(block); errors.Is(err, chain.ErrUnknownParent) {
-				return nil, kit.Status(http.StatusConflict, "%v", err)
-			} else if err != nil {
-				return nil, kit.Status(http.StatusBadRequest, "%v", err)
-			}
-		}
-		return "added", nil
-	}))
+	mux.Handle("POST /payments", kit.Handle(m.submit))
+	mux.Handle("POST /blocks", kit.Handle(m.add))
 	mux.Handle("GET /view", kit.Handler(func(*http.Request) (any, error) {
 		best, _ := m.node.Best()
 		return view{chain.Payments(best), m.wallet.Coins(1)}, nil
 	}))
 	return mux
+}
+
+func (m miner) submit(_ context.Context, payment chain.Payment) (string, error) {
+	if err := m.node.Submit(payment); err != nil {
+		return "", kit.Status(http.StatusBadRequest, "%v", err)
+	}
+	return "waiting for a block", nil
+}
+
+func (m miner) add(_ context.Context, blocks []chain.Block) (string, error) {
+	for _, block := range blocks {
+		if err := m.node.Add(block); errors.Is(err, chain.ErrUnknownParent) {
+			return "", kit.Status(http.StatusConflict, "%v", err)
+		} else if err != nil {
+			return "", kit.Status(http.StatusBadRequest, "%v", err)
+		}
+	}
+	return "added", nil
 }
 
 func peerAt(url string) chain.Peer {

@@ -37,11 +37,15 @@ func tour(ctx context.Context) error {
 	}
 
 	fmt.Println("A customer pays the merchant, and m1 mines that payment.")
-	honest.node.Submit(chain.Payment{Coin: "coin-1", To: merchant})
+	if err := honest.node.Submit(chain.Payment{Coin: "coin-1", To: merchant}); err != nil {
+		return err
+	}
 	mine(honest)
 	look()
 	fmt.Println("In secret, the customer pays the same coin to himself, and mines two blocks.")
-	attacker.node.Submit(chain.Payment{Coin: "coin-1", To: "customer"})
+	if err := attacker.node.Submit(chain.Payment{Coin: "coin-1", To: "customer"}); err != nil {
+		return err
+	}
 	mine(attacker)
 	mine(attacker)
 	fmt.Println("He publishes his branch, which has more work.")

@@ -6,9 +6,29 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"math/bits"
+	"unicode/utf8"
 )
+
+// These limits keep a message below 8 MiB of JSON. A miner with a block that no message can carry
+// would be cut off from its peers.
+const (
+	maxName     = 100 // bytes in the name of a coin, an owner or a miner
+	maxPayments = 100 // in a block
+	maxBatch    = 50  // blocks in a message
+)
+
+// checkNames also refuses what is not UTF-8, since JSON would change it, and so the block's hash.
+func checkNames(names ...string) error {
+	for _, name := range names {
+		if name == "" || len(name) > maxName || !utf8.ValidString(name) {
+			return fmt.Errorf("the name %.20q is not 1 to %d bytes of UTF-8", name, maxName)
+		}
+	}
+	return nil
+}
 
 // A Payment spends a coin. A branch can spend each coin once.
 type Payment struct {
@@ -32,6 +52,21 @@ func (b Block) Hash() string {
 
 func (b Block) sum() [sha256.Size]byte {
 	return sha256.Sum256(fmt.Appendf(nil, "%q %q %q %d", b.Parent, b.Miner, b.Payments, b.Nonce))
+}
+
+// validate checks all that does not depend on the block's branch.
+func (b Block) validate(zeros int) error {
+	if len(b.Payments) > maxPayments {
+		return fmt.Errorf("the block has more than %d payments", maxPayments)
+	}
+	if !b.hasWork(zeros) {
+		return errors.New("the block has no proof of work")
+	}
+	names := []string{b.Miner}
+	for _, payment := range b.Payments {
+		names = append(names, payment.Coin, payment.To)
+	}
+	return checkNames(names...)
 }
 
 // hasWork reports whether the hash begins with so many zero bits. That takes one hash to check,

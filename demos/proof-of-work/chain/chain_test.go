@@ -2,8 +2,11 @@ package chain
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -63,15 +66,15 @@ func TestAReorganisationReversesOnlyTheDoubleSpend(t *testing.T) {
 func TestABlockNeedsWorkAndUnspentCoins(t *testing.T) {
 	n := node("m1", Payment{"coin", "shop"})
 	parent := mine(n, 1)[0].Hash()
-	lazy := Block{Parent: parent}
+	lazy := Block{Parent: parent, Miner: "m2"}
 	for lazy.hasWork(zeros) {
 		lazy.Nonce++
 	}
-	thief := Block{Parent: parent, Payments: []Payment{{"coin", "thief"}}}
+	thief := Block{Parent: parent, Miner: "m2", Payments: []Payment{{"coin", "thief"}}}
 	for !thief.hasWork(zeros) {
 		thief.Nonce++
 	}
-	if n.Add(lazy) == nil || n.Add(thief) == nil || n.Submit(thief.Payments[0]) {
+	if n.Add(lazy) == nil || n.Add(thief) == nil || n.Submit(thief.Payments[0]) == nil {
 		t.Fatal("the node has accepted it")
 	}
 }
@@ -92,6 +95,59 @@ func TestGossipReachesAPeerThatWasDown(t *testing.T) {
 			t.Fatalf("the peer has %d blocks", len(best))
 		}
 	})
+}
+
+// overJSON is a peer behind a transport that limits the size of a message.
+func overJSON(n *Node) Peer {
+	return func(ctx context.Context, blocks []Block) error {
+		message, _ := json.Marshal(blocks)
+		if len(blocks) > maxBatch || len(message) > 8<<20 {
+			return errors.New("the message is too long")
+		}
+		var received []Block
+		if err := json.Unmarshal(message, &received); err != nil {
+			return err
+		}
+		return peer(n)(ctx, received)
+	}
+}
+
+func TestNoPaymentCutsAMinerOffFromItsPeers(t *testing.T) {
+	for _, coin := range []string{"\xff", strings.Repeat("c", 8<<20)} {
+		branch := mine(node("m1", Payment{coin, "shop"}), 1)
+		if err := Announce(t.Context(), branch, overJSON(node("m2"))); err != nil {
+			t.Errorf("%.5q: %v", coin, err)
+		}
+	}
+	if _, err := NewNode("\xff", zeros); err == nil {
+		t.Error("a name that is not UTF-8 was accepted")
+	}
+}
+
+func TestAPeerCatchesUpWithALongBranch(t *testing.T) {
+	branch := mine(node("m1"), 130)
+	for _, known := range []int{0, 20} {
+		behind := node("m2")
+		err := errors.Join(
+			peer(behind)(t.Context(), branch[:known]),
+			Announce(t.Context(), branch, overJSON(behind)),
+		)
+		if best, _ := behind.Best(); err != nil || len(best) != len(branch) {
+			t.Errorf("from %d blocks it got to %d, error %v", known, len(best), err)
+		}
+	}
+}
+
+func TestPaymentsThatDoNotFitWaitForTheNextBlock(t *testing.T) {
+	n := node("m1")
+	for coin := range maxPayments + 1 {
+		if err := n.Submit(Payment{strconv.Itoa(coin), "shop"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if best := mine(n, 2); len(best[0].Payments) != maxPayments || len(best[1].Payments) != 1 {
+		t.Fatalf("the blocks have %d and %d", len(best[0].Payments), len(best[1].Payments))
+	}
 }
 
 func BenchmarkTry(b *testing.B) {

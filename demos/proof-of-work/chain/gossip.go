@@ -3,6 +3,8 @@ package chain
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"slices"
 	"time"
 )
 
@@ -13,11 +15,20 @@ type Peer func(ctx context.Context, blocks []Block) error
 // many, and so finds where their branches part.
 func Announce(ctx context.Context, branch []Block, peer Peer) error {
 	for count := 1; ; count *= 2 {
-		err := peer(ctx, branch[max(0, len(branch)-count):])
+		err := send(ctx, branch[max(0, len(branch)-count):], peer)
 		if !errors.Is(err, ErrUnknownParent) || count >= len(branch) {
 			return err
 		}
 	}
+}
+
+func send(ctx context.Context, blocks []Block, peer Peer) error {
+	for batch := range slices.Chunk(blocks, maxBatch) {
+		if err := peer(ctx, batch); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Gossip announces each new best branch to one peer, until ctx ends.
@@ -25,7 +36,8 @@ func (n *Node) Gossip(ctx context.Context, peer Peer, retryAfter time.Duration) 
 	for {
 		branch, changed := n.Best()
 		var again <-chan time.Time
-		if len(branch) > 0 && Announce(ctx, branch, peer) != nil {
+		if err := Announce(ctx, branch, peer); err != nil && ctx.Err() == nil {
+			slog.Warn("a peer has not taken the best branch", "err", err)
 			again = time.After(retryAfter)
 		}
 		select {

@@ -28,6 +28,9 @@ func NewNode(name string, zeros int) (*Node, error) {
 	if zeros < 1 || zeros > 64 {
 		return nil, fmt.Errorf("the difficulty must be from 1 to 64 bits, and is %d", zeros)
 	}
+	if err := checkNames(name); err != nil {
+		return nil, err
+	}
 	blocks := map[string]Block{}
 	return &Node{name: name, zeros: zeros, blocks: blocks, changed: make(chan struct{})}, nil
 }
@@ -41,19 +44,26 @@ func (n *Node) Best() ([]Block, <-chan struct{}) {
 }
 
 // Submit puts a payment into the pool, unless its coin is spent or about to be.
-func (n *Node) Submit(payment Payment) bool {
+func (n *Node) Submit(payment Payment) error {
+	if err := checkNames(payment.Coin, payment.To); err != nil {
+		return err
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	before := len(n.pool)
 	n.pool = spendable(n.best, append(n.pool, payment))
-	return len(n.pool) > before
+	if len(n.pool) == before {
+		return errors.New("the coin is spent")
+	}
+	return nil
 }
 
 // Mine tries so many nonces on top of the best branch, and reports whether it has found a block.
 // Keep the number small enough that a miner soon notices the blocks of others.
 func (n *Node) Mine(tries uint64) bool {
 	n.mu.Lock()
-	block := Block{Miner: n.name, Payments: slices.Clone(n.pool), Nonce: n.nonce}
+	payments := slices.Clone(n.pool[:min(len(n.pool), maxPayments)])
+	block := Block{Miner: n.name, Payments: payments, Nonce: n.nonce}
 	if len(n.best) > 0 {
 		block.Parent = n.best[len(n.best)-1].Hash()
 	}
@@ -71,9 +81,11 @@ func (n *Node) Mine(tries uint64) bool {
 
 // Add checks a block from anyone, and changes to its branch if that now has the most work.
 func (n *Node) Add(block Block) error {
-	if !block.hasWork(n.zeros) {
-		return errors.New("the block has no proof of work")
+	if err := block.validate(n.zeros); err != nil {
+		return err
 	}
+	// The caller may reuse its slice.
+	block.Payments = slices.Clone(block.Payments)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if _, isKnown := n.blocks[block.Parent]; !isKnown && block.Parent != "" {
