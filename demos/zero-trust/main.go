@@ -9,8 +9,8 @@ import (
 
 var (
 	listen       = flag.String("listen", "localhost:8443", "the address of this server")
-	authorityURL = flag.String("authority", "http://localhost:8081", "the authority's address")
-	paymentsURL  = flag.String("payments", "https://localhost:8443", "the address of payments")
+	authorityURL = kit.URL("authority", "http://localhost:8081", "the authority's address")
+	paymentsURL  = kit.URL("payments", "https://localhost:8443", "the address of payments")
 	file         = flag.String("file", "authority.json", "where the authority keeps its key")
 
 	renewLate = flag.Bool("renew-late", false, "a mistake: renew just before the expiry")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/subtle"
 	"crypto/tls"
+	"errors"
 	"log/slog"
 	"net/http"
 	"os"
@@ -30,11 +31,11 @@ func tokenOf(name string) string {
 
 func runAuthority(ctx context.Context) error {
 	var authority identity.Authority
-	err := readFile(*file, &authority)
+	err := kit.ReadFile(*file, &authority)
 	// A new root at each start would make all services refuse each other.
 	if err == nil && authority.Root == nil {
 		if authority, err = identity.NewAuthority(); err == nil {
-			err = writeFile(*file, authority)
+			err = kit.WriteFile(*file, authority)
 		}
 	}
 	if err != nil {
@@ -49,7 +50,11 @@ func runAuthority(ctx context.Context) error {
 		if token == "" || subtle.ConstantTimeCompare([]byte(token), []byte(a.Token)) != 1 {
 			return nil, kit.Status(http.StatusForbidden, "that is not the token of %q", a.Name)
 		}
-		return authority.Issue(a.Name, a.Request, lifetime)
+		grant, err := authority.Issue(a.Name, a.Request, lifetime)
+		if errors.Is(err, identity.ErrRefused) {
+			return nil, kit.Status(http.StatusBadRequest, "%v", err)
+		}
+		return grant, err
 	}))
 }
 
@@ -75,6 +80,12 @@ func join(ctx context.Context, name string) (*identity.Source, error) {
 }
 
 func runPayments(ctx context.Context) error {
+	// The port comes first, since join waits for as long as the authority is down.
+	listener, err := kit.Listen(*listen)
+	if err != nil {
+		return err
+	}
+	defer listener.Close()
 	source, err := join(ctx, "payments")
 	if err != nil {
 		return err
@@ -85,10 +96,6 @@ func runPayments(ctx context.Context) error {
 		share = 0.95
 	}
 	go source.Run(ctx, share)
-	listener, err := kit.Listen(*listen)
-	if err != nil {
-		return err
-	}
 	return kit.ServeOn(ctx, tls.NewListener(listener, source.ServerConfig()), paymentsRoutes())
 }
 

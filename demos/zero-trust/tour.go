@@ -14,7 +14,7 @@ import (
 	"demos/zero-trust/identity"
 )
 
-// tour lets two services ask for a refund, and then lets the certificate of payments expire.
+// tour asks payments for refunds, before and after it renews a certificate that has expired.
 func tour(ctx context.Context) error {
 	authority, err := identity.NewAuthority()
 	if err != nil {
@@ -29,7 +29,7 @@ func tour(ctx context.Context) error {
 	}
 	renew(&orders, "orders", time.Hour)
 	renew(&images, "images", time.Hour)
-	renew(&payments, "payments", time.Hour)
+	renew(&payments, "payments", -time.Minute)
 	server := httptest.NewUnstartedServer(paymentsRoutes())
 	server.TLS = payments.ServerConfig()
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
@@ -47,14 +47,11 @@ func tour(ctx context.Context) error {
 		fmt.Printf("  %s asks for a refund: %v\n", name, answer)
 	}
 
-	fmt.Println("All three services have valid certificates.")
-	ask("orders", &orders)
-	ask("images", &images)
 	fmt.Println("The certificate of payments has expired.")
-	renew(&payments, "payments", -time.Minute)
 	ask("orders", &orders)
 	fmt.Println("Payments renews it, without a restart.")
 	renew(&payments, "payments", time.Hour)
 	ask("orders", &orders)
+	ask("images", &images)
 	return err
 }

@@ -9,11 +9,18 @@ import (
 	"crypto/x509/pkix"
 	"errors"
 	"fmt"
+	"regexp"
 	"time"
 )
 
 // backdate lets a peer whose clock is slow accept a fresh certificate.
 const backdate = 2 * time.Minute
+
+// ErrRefused means that the name or the signing request is not valid.
+var ErrRefused = errors.New("no certificate is issued")
+
+// TLS ignores case and obeys wildcards, so a name with either could pass for another.
+var validName = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)*$`)
 
 // An Authority can be stored as JSON. Whoever has its Key can pose as any service.
 type Authority struct {
@@ -52,12 +59,15 @@ func (a Authority) Issue(name string, request []byte, lifetime time.Duration) (G
 	if err != nil || len(a.Key) != ed25519.PrivateKeySize {
 		return Grant{}, errors.New("the authority has no valid root and key")
 	}
+	if !validName.MatchString(name) {
+		return Grant{}, fmt.Errorf("%w: %q is not a DNS name in lower case", ErrRefused, name)
+	}
 	parsed, err := x509.ParseCertificateRequest(request)
 	if err == nil {
 		err = parsed.CheckSignature()
 	}
 	if err != nil {
-		return Grant{}, fmt.Errorf("read the signing request: %w", err)
+		return Grant{}, fmt.Errorf("%w: read the signing request: %w", ErrRefused, err)
 	}
 	certificate, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{
 		DNSNames:    []string{name},

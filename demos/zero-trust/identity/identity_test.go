@@ -101,6 +101,73 @@ func TestRenewalIsEarlyAndOutlastsAnOutage(t *testing.T) {
 	})
 }
 
+func TestNothingIsSentWithoutTLS(t *testing.T) {
+	ours := newAuthority(t)
+	plain := httptest.NewServer(nothing)
+	defer plain.Close()
+	client := http.Client{Transport: source(t, "orders", ours, ours).Transport("payments")}
+	if response, err := client.Get(plain.URL); err == nil {
+		response.Body.Close()
+		t.Fatal("a server without a certificate has got the request")
+	}
+}
+
+func TestAnUnusableGrantDoesNotReplaceAGoodOne(t *testing.T) {
+	ours := newAuthority(t)
+	s := source(t, "orders", ours, ours)
+	var earlier []byte
+	s.Ask = func(_ context.Context, request []byte) (identity.Grant, error) {
+		earlier = request
+		return ours.Issue("orders", request, -time.Minute)
+	}
+	if s.Renew(t.Context()) == nil {
+		t.Error("accepted an expired certificate")
+	}
+	s.Ask = func(context.Context, []byte) (identity.Grant, error) {
+		return ours.Issue("orders", earlier, time.Hour)
+	}
+	if s.Renew(t.Context()) == nil {
+		t.Error("accepted a certificate for another key")
+	}
+	s.Ask = func(_ context.Context, request []byte) (identity.Grant, error) {
+		grant, err := ours.Issue("orders", request, time.Hour)
+		grant.Roots = nil
+		return grant, err
+	}
+	if s.Renew(t.Context()) == nil {
+		t.Error("accepted a grant without roots")
+	}
+}
+
+func TestNoNameCanPassForAnother(t *testing.T) {
+	ours := newAuthority(t)
+	for _, name := range []string{"", "*.shop", "Payments"} {
+		s := identity.Source{Ask: func(_ context.Context, request []byte) (identity.Grant, error) {
+			return ours.Issue(name, request, time.Hour)
+		}}
+		if s.Renew(t.Context()) == nil {
+			t.Errorf("issued %q", name)
+		}
+	}
+}
+
+func TestAShareAboveOneStillRenewsInTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ours := newAuthority(t)
+		s := source(t, "orders", ours, ours)
+		ctx, cancel := context.WithTimeout(t.Context(), 59*time.Minute)
+		defer cancel()
+		renewals := 0
+		s.Ask = func(_ context.Context, request []byte) (identity.Grant, error) {
+			renewals++
+			return ours.Issue("orders", request, time.Hour)
+		}
+		if s.Run(ctx, 20); renewals != 1 {
+			t.Fatalf("%d renewals", renewals)
+		}
+	})
+}
+
 func BenchmarkRenew(b *testing.B) {
 	authority := newAuthority(b)
 	for b.Loop() {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -30,7 +31,7 @@ type credentials struct {
 
 // Renew gets a certificate for a new key. If it fails, the old certificate stays in use.
 func (s *Source) Renew(ctx context.Context) error {
-	_, key, err := ed25519.GenerateKey(nil)
+	public, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return err
 	}
@@ -45,6 +46,12 @@ func (s *Source) Renew(ctx context.Context) error {
 	leaf, err := x509.ParseCertificate(grant.Certificate)
 	if err != nil {
 		return fmt.Errorf("read the certificate: %w", err)
+	}
+	if !public.Equal(leaf.PublicKey) || len(grant.Roots) == 0 {
+		return errors.New("the grant is for another key, or has no roots")
+	}
+	if s.current.Load() != nil && time.Now().After(leaf.NotAfter) {
+		return errors.New("the new certificate has expired already, so compare the clocks")
 	}
 	roots := x509.NewCertPool()
 	for _, encoded := range grant.Roots {
@@ -62,6 +69,11 @@ func (s *Source) Renew(ctx context.Context) error {
 // Run renews each certificate when this share of its lifetime has passed, until ctx ends. The
 // rest of the lifetime is how long the authority may be down.
 func (s *Source) Run(ctx context.Context, share float64) {
+	if !(share > 0 && share < 1) {
+		// To return would let the certificate expire.
+		slog.Error("the share must be between 0 and 1, so 0.5 is used", "share", share)
+		share = 0.5
+	}
 	for {
 		pause := retryPause
 		if c := s.current.Load(); c != nil {

@@ -39,11 +39,19 @@ func (s *Source) Transport(server string) *http.Transport {
 		if err != nil {
 			return nil, err
 		}
+		if server == "" {
+			// TLS would then accept whichever name the URL has.
+			return nil, errors.New("the transport needs the name of its server")
+		}
 		config.ServerName = server
 		dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: 5 * time.Second}, Config: config}
 		return dialer.DialContext(ctx, network, address)
 	}
-	return &http.Transport{DialTLSContext: dial, IdleConnTimeout: time.Minute}
+	// Without this, an http URL, or a redirect to one, would reach any server in plain text.
+	refuse := func(context.Context, string, string) (net.Conn, error) {
+		return nil, errors.New("the transport is only for https")
+	}
+	return &http.Transport{DialTLSContext: dial, DialContext: refuse, IdleConnTimeout: time.Minute}
 }
 
 // Allow passes on the requests of the named services, and refuses all others.
