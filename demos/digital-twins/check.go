@@ -24,19 +24,26 @@ func ask(ctx context.Context, degrees int) error {
 
 // check uses the app, and a little later the dial. The dial's choice must then stay.
 func check(ctx context.Context) error {
+	// A turn of the dial that got no answer may still arrive, in place of a later one.
+	mayArrive := map[int]bool{}
 	for round := 0; ctx.Err() == nil; round++ {
 		// A command that fails may still arrive, and is older than the change by hand all the same.
 		asked := ask(ctx, comfortable+1+round%5)
 		kit.Sleep(ctx, 200*time.Millisecond)
 		var before, after int
-		if user.Call(ctx, "GET", *deviceURL+"/dial", nil, &before) != nil ||
-			user.Call(ctx, "PUT", *deviceURL+"/dial", comfortable-1-round%5, nil) != nil {
+		if user.Call(ctx, "GET", *deviceURL+"/dial", nil, &before) != nil {
+			continue
+		}
+		chosen := comfortable - 1 - round%5
+		if user.Call(ctx, "PUT", *deviceURL+"/dial", chosen, nil) != nil {
+			mayArrive[chosen] = true
 			continue
 		}
 		kit.Sometimes("the-dial-overtakes-a-command", asked == nil && before < comfortable)
 		kit.Sleep(ctx, 400*time.Millisecond)
 		if user.Call(ctx, "GET", *deviceURL+"/dial", nil, &after) == nil {
-			kit.Always("a-change-by-hand-stays", after < comfortable, "the dial shows %d", after)
+			kit.Always("a-change-by-hand-stays", after == chosen || mayArrive[after],
+				"the dial shows %d", after)
 		}
 	}
 	return nil

@@ -9,8 +9,8 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	cloudURL  = flag.String("cloud", "http://localhost:8080", "the address of the cloud")
-	deviceURL = flag.String("thermostat", "http://localhost:8081", "the thermostat's address")
+	cloudURL  = kit.URL("cloud", "http://localhost:8080", "the address of the cloud")
+	deviceURL = kit.URL("thermostat", "http://localhost:8081", "the thermostat's address")
 	folder    = flag.String("folder", ".", "where this server keeps its file")
 
 	unconditional = flag.Bool("unconditional", false, "a mistake: each new command is obeyed")

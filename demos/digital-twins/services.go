@@ -21,10 +21,10 @@ type (
 func runCloud(ctx context.Context) error {
 	path := filepath.Join(*folder, "cloud.json")
 	var saved document
-	if err := readFile(path, &saved); err != nil {
+	if err := kit.ReadFile(path, &saved); err != nil {
 		return err
 	}
-	twin := shadow.NewTwin(saved, func(next document) error { return writeFile(path, next) })
+	twin := shadow.NewTwin(saved, func(next document) error { return kit.WriteFile(path, next) })
 	return kit.Serve(ctx, *listen, cloudRoutes(twin))
 }
 
@@ -56,14 +56,15 @@ func cloudRoutes(twin *shadow.Twin[int]) http.Handler {
 func runThermostat(ctx context.Context) error {
 	path := filepath.Join(*folder, "thermostat.json")
 	saved := reported{Value: 20, Version: 1}
-	if err := readFile(path, &saved); err != nil {
+	if err := kit.ReadFile(path, &saved); err != nil {
 		return err
 	}
-	device := shadow.NewDevice(saved, func(next reported) error { return writeFile(path, next) })
+	save := func(next reported) error { return kit.WriteFile(path, next) }
+	device := shadow.NewDevice(saved, save)
 	client := kit.Client{Timeout: 300 * time.Millisecond}
 	go device.Run(ctx, exchangeWith(client, *cloudURL), 150*time.Millisecond)
 
-	// These routes stand for the thermostat's display and its dial.
+	// These routes fake the thermostat's display and its dial.
 	mux := http.NewServeMux()
 	mux.Handle("GET /dial", kit.Handler(func(*http.Request) (any, error) {
 		return device.State().Value, nil

@@ -15,6 +15,8 @@ type Exchange[T any] func(context.Context, Reported[T]) (Desired[T], error)
 
 // NewDevice continues from the state that was saved last. Save must store it durably.
 func NewDevice[T any](saved Reported[T], save func(Reported[T]) error) *Device[T] {
+	// A new twin has the version 0, and would take the first report for one that it knows.
+	saved.Version = max(saved.Version, 1)
 	return &Device[T]{stored[Reported[T]]{state: saved, save: save}}
 }
 

@@ -1,6 +1,7 @@
 // Package shadow keeps a device and its twin in the cloud in step, over a link that is often down.
 // The Twin stores what the app desires and what the Device has reported. Both carry versions, so
-// a message that comes late or twice does no harm.
+// a message that comes late or twice does no harm. Values are not copied, so never change a map
+// or a slice in one: make a new value.
 package shadow
 
 import (
@@ -57,7 +58,11 @@ func (t *Twin[T]) Report(report Reported[T]) (command Desired[T], err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if report.Version > t.state.Reported.Version {
-		err = t.commit(Shadow[T]{t.state.Desired, report})
+		next := Shadow[T]{t.state.Desired, report}
+		// A twin that was restored from a backup must number its next command above those that
+		// the device has seen, or the device would ignore it.
+		next.Desired.Version = max(next.Desired.Version, report.Handled)
+		err = t.commit(next)
 	}
 	return t.state.Desired, err
 }

@@ -1,6 +1,7 @@
 package shadow_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -52,7 +53,34 @@ func TestTheTwinKeepsTheNewerReportAndTheFirstCommand(t *testing.T) {
 
 func TestAChangeThatIsNotSavedIsNotSeen(t *testing.T) {
 	device := shadow.NewDevice(reported{}, func(reported) error { return errors.New("full") })
-	if err := device.SetByHand(18); err == nil || device.State() != (reported{}) {
+	before := device.State()
+	if err := device.SetByHand(18); err == nil || device.State() != before {
+		t.Fatalf("has %+v, error %v", device.State(), err)
+	}
+}
+
+func TestTheTwinLearnsTheStateOfANewDevice(t *testing.T) {
+	twin := shadow.NewTwin(shadow.Shadow[int]{}, discard)
+	_, err := twin.Report(shadow.NewDevice(reported{Value: 20}, discard).State())
+	if err != nil || twin.State().Reported.Value != 20 {
+		t.Fatalf("has %+v, error %v", twin.State(), err)
+	}
+}
+
+func TestATwinFromABackupCanCommandItsDevice(t *testing.T) {
+	twin := shadow.NewTwin(shadow.Shadow[int]{Desired: desired{Value: 21, Version: 2}}, discard)
+	device := shadow.NewDevice(reported{Value: 22, Version: 9, Handled: 8}, discard)
+	exchange := func(_ context.Context, report reported) (desired, error) {
+		return twin.Report(report)
+	}
+	if err := device.Sync(t.Context(), exchange); err != nil || device.State().Value != 22 {
+		t.Fatalf("has %+v, error %v", device.State(), err)
+	}
+	err := errors.Join(
+		twin.Desire(desired{Value: 25, Version: twin.State().Desired.Version + 1}),
+		device.Sync(t.Context(), exchange),
+	)
+	if err != nil || device.State().Value != 25 {
 		t.Fatalf("has %+v, error %v", device.State(), err)
 	}
 }
