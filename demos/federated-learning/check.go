@@ -23,6 +23,10 @@ func check(ctx context.Context) error {
 		isSame := model.Round == last.Round && slices.Equal(model.Weights, last.Weights)
 		kit.Always("no-model-is-lost", isSame || model.Round > last.Round,
 			"%v follows %v", model, last)
+		if model.Round > last.Round {
+			distinct := slices.Compact(slices.Sorted(slices.Values(model.Clients)))
+			kit.Always("a-round-has-a-quorum", len(distinct) >= quorum, "%v", model)
+		}
 		if model.Round == last.Round+1 {
 			want := centralStep(last.Weights, model.Clients)
 			kit.Always("a-round-equals-central-training", distance(model.Weights, want) < 1e-6,
@@ -73,6 +77,9 @@ func centralStep(weights []float64, clients []string) []float64 {
 }
 
 func distance(a, b []float64) (length float64) {
+	if len(a) != len(b) {
+		return math.Inf(1)
+	}
 	for index := range a {
 		length = math.Hypot(length, a[index]-b[index])
 	}

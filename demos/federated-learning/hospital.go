@@ -46,13 +46,16 @@ func runHospital(ctx context.Context) error {
 	update := fedavg.Update{Round: -1}
 	contribute := func() error {
 		var model fedavg.Model
-		err := client.Call(ctx, "GET", *serverURL+"/model", nil, &model)
-		if err == nil && model.Round != update.Round {
-			kit.Sleep(ctx, trainingTime)
-			update, err = fedavg.Train(*name, model, rows, steps, rate)
-		}
-		if err != nil {
+		if err := client.Call(ctx, "GET", *serverURL+"/model", nil, &model); err != nil {
 			return err
+		}
+		if model.Round != update.Round {
+			kit.Sleep(ctx, trainingTime)
+			trained, err := fedavg.Train(*name, model, rows, steps, rate)
+			if err != nil {
+				return err
+			}
+			update = trained
 		}
 		// The update is sent until its round ends, in case the server has restarted.
 		return client.Call(ctx, "POST", *serverURL+"/updates", update, nil)

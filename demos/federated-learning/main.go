@@ -9,7 +9,7 @@ import (
 
 var (
 	listen    = flag.String("listen", "localhost:8080", "the address of this server")
-	serverURL = flag.String("server", "http://localhost:8080", "the address of the server")
+	serverURL = kit.URL("server", "http://localhost:8080", "the address of the server")
 	name      = flag.String("name", "hospital-1", "hospital-1, hospital-2 or hospital-3")
 	file      = flag.String("file", "model.json", "where the server keeps the model")
 

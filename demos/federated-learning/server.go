@@ -18,10 +18,10 @@ func firstModel() fedavg.Model {
 
 func runServer(ctx context.Context) error {
 	model := firstModel()
-	if err := readFile(*file, &model); err != nil {
+	if err := kit.ReadFile(*file, &model); err != nil {
 		return err
 	}
-	save := func(next fedavg.Model) error { return writeFile(*file, next) }
+	save := func(next fedavg.Model) error { return kit.WriteFile(*file, next) }
 	server, err := fedavg.NewServer(model, hospitals, quorum, save)
 	if err != nil {
 		return err

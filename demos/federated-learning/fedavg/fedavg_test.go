@@ -75,6 +75,34 @@ func TestTrainingReturnsTheChange(t *testing.T) {
 	}
 }
 
+func TestACallerMayReuseItsSlice(t *testing.T) {
+	s := newServer(t)
+	delta := []float64{2}
+	err := s.Submit(update("a", 0, 1, delta...))
+	delta[0] = 4
+	err = errors.Join(err, s.Submit(update("b", 0, 1, delta...)), s.EndRound())
+	if err != nil || s.Model().Weights[0] != 4 {
+		t.Fatalf("got %v, error %v", s.Model(), err)
+	}
+}
+
+func TestSettingsUnderWhichNothingIsLearntAreRefused(t *testing.T) {
+	model := fedavg.Model{Weights: []float64{1}}
+	save := func(fedavg.Model) error { return nil }
+	if _, err := fedavg.NewServer(model, []string{"a", "a"}, 2, save); err == nil {
+		t.Error("accepted a quorum that needs one client twice")
+	}
+	if _, err := fedavg.NewServer(fedavg.Model{}, []string{"a"}, 1, save); err == nil {
+		t.Error("accepted a model without weights")
+	}
+	rows := []fedavg.Row{{Features: []float64{1}, Label: 5}}
+	for steps, rate := range []float64{0.5, 0, math.NaN(), math.MaxFloat64} {
+		if _, err := fedavg.Train("a", model, rows, steps, rate); err == nil {
+			t.Errorf("accepted %d steps at the rate %v", steps, rate)
+		}
+	}
+}
+
 func BenchmarkTrain(b *testing.B) {
 	model := fedavg.Model{Weights: make([]float64, 35)}
 	rows := make([]fedavg.Row, 1000)

@@ -34,9 +34,14 @@ type Server struct {
 // NewServer continues from a model. A round needs updates from a quorum of the clients. Save must
 // store a model durably, so that a round's number never stands for two different models.
 func NewServer(model Model, clients []string, quorum int, save func(Model) error) (*Server, error) {
+	clients = slices.Compact(slices.Sorted(slices.Values(clients)))
 	if quorum < 1 || quorum > len(clients) {
 		return nil, fmt.Errorf("%d clients cannot have a quorum of %d", len(clients), quorum)
 	}
+	if len(model.Weights) == 0 || !finite(model.Weights) || save == nil {
+		return nil, errors.New("a server needs a model with finite weights, and a way to save it")
+	}
+	model.Weights = slices.Clone(model.Weights)
 	return &Server{
 		clients: clients, quorum: quorum, save: save, full: make(chan struct{}, 1),
 		model: model, updates: map[string]Update{},
@@ -62,6 +67,8 @@ func (s *Server) Submit(update Update) error {
 	case update.Rows < 1 || len(update.Delta) != len(s.model.Weights) || !finite(update.Delta):
 		return errors.New("an update needs rows, and one finite number for each weight")
 	}
+	// The caller may reuse its slice.
+	update.Delta = slices.Clone(update.Delta)
 	// A repeated update replaces the first, so each client counts once.
 	s.updates[update.Client] = update
 	if len(s.updates) == len(s.clients) && len(s.full) == 0 {

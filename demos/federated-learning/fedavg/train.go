@@ -42,6 +42,9 @@ func Train(client string, model Model, rows []Row, steps int, rate float64) (Upd
 	if len(rows) == 0 || slices.ContainsFunc(rows, misfits) {
 		return Update{}, errors.New("training needs rows with one feature for each weight")
 	}
+	if steps < 1 || rate <= 0 {
+		return Update{}, errors.New("training needs at least one step, and a rate above zero")
+	}
 	weights := slices.Clone(model.Weights)
 	for range steps {
 		before := slices.Clone(weights)
@@ -54,6 +57,9 @@ func Train(client string, model Model, rows []Row, steps int, rate float64) (Upd
 	}
 	for i := range weights {
 		weights[i] -= model.Weights[i]
+	}
+	if !finite(weights) {
+		return Update{}, errors.New("the training has diverged, or a row is not finite")
 	}
 	return Update{Client: client, Round: model.Round, Rows: len(rows), Delta: weights}, nil
 }
