@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -69,7 +70,8 @@ func (c *client) call(ctx context.Context, method, path string, in, out any) err
 		attempt := kit.Client{Timeout: attemptTimeout}
 		err := attempt.Call(ctx, method, c.servers[c.current]+path, in, out)
 		code := kit.Code(err)
-		if err == nil || code/100 == 4 && code != http.StatusMisdirectedRequest {
+		isRefused := code/100 == 4 && code != http.StatusMisdirectedRequest
+		if err == nil || isRefused || errors.Is(err, kv.ErrNotUTF8) {
 			return err
 		}
 		c.current = (c.current + 1) % len(c.servers)

@@ -14,9 +14,6 @@ import (
 	"demos/raft/raft"
 )
 
-// maxCommand keeps a batch of entries far below the size of the largest message.
-const maxCommand = 64 << 10
-
 type server struct {
 	node  *raft.Node
 	store *kv.Store
@@ -93,8 +90,8 @@ func (s server) routes() http.Handler {
 		return s.propose(r.Context(), kv.Command{Op: kv.Open})
 	}))
 	mux.Handle("GET /keys/{key}", kit.Handler(s.read))
-	mux.Handle("PUT /keys/{key}", http.MaxBytesHandler(s.change(kv.Write), maxCommand))
-	mux.Handle("POST /keys/{key}/cas", http.MaxBytesHandler(s.change(kv.CAS), maxCommand))
+	mux.Handle("PUT /keys/{key}", s.change(kv.Write))
+	mux.Handle("POST /keys/{key}/cas", s.change(kv.CAS))
 	return mux
 }
 
@@ -141,6 +138,8 @@ func withStatus(err error) error {
 	switch {
 	case errors.Is(err, raft.ErrNotLeader):
 		return kit.Status(http.StatusMisdirectedRequest, "%v", err)
+	case errors.Is(err, raft.ErrTooLarge), errors.Is(err, kv.ErrNotUTF8):
+		return kit.Status(http.StatusBadRequest, "%v", err)
 	case errors.Is(err, kv.ErrForgotten):
 		return kit.Status(http.StatusGone, "%v", err)
 	}

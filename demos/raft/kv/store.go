@@ -3,7 +3,9 @@ package kv
 
 import (
 	"encoding/json"
+	"errors"
 	"sync"
+	"unicode/utf8"
 )
 
 // The operations of a Command.
@@ -21,6 +23,18 @@ type Command struct {
 	Value   string `json:"value,omitempty"`
 	Session uint64 `json:"session,omitempty"`
 	Seq     uint64 `json:"seq,omitempty"` // 1 for a session's first command, then 2, and so on
+}
+
+// ErrNotUTF8 means that a Command was not encoded, and so had no effect.
+var ErrNotUTF8 = errors.New("keys and values must be UTF-8")
+
+// MarshalJSON refuses bytes that JSON would replace, or the write would go to another key.
+func (c Command) MarshalJSON() ([]byte, error) {
+	if !utf8.ValidString(c.Key) || !utf8.ValidString(c.From) || !utf8.ValidString(c.Value) {
+		return nil, ErrNotUTF8
+	}
+	type plain Command // has no methods, so this one is not called again
+	return json.Marshal(plain(c))
 }
 
 // A Result is what Apply returns, unless that is an error.

@@ -2,6 +2,7 @@ package kv_test
 
 import (
 	"encoding/json"
+	"errors"
 	"testing"
 
 	"demos/raft/kv"
@@ -42,5 +43,13 @@ func TestTheSessionThatWasIdleLongestIsForgotten(t *testing.T) {
 	idle := apply(store, 2003, kv.Command{Op: kv.Write, Session: 2, Seq: 1})
 	if used != (kv.Result{OK: true}) || idle != kv.ErrForgotten {
 		t.Fatalf("the used session got %v, and the idle one %v", used, idle)
+	}
+}
+
+func TestACommandThatJSONWouldChangeIsNotEncoded(t *testing.T) {
+	for _, command := range []kv.Command{{Key: "\xff"}, {From: "\xff"}, {Value: "\xff"}} {
+		if encoded, err := json.Marshal(command); !errors.Is(err, kv.ErrNotUTF8) {
+			t.Errorf("%+v became %s", command, encoded)
+		}
 	}
 }

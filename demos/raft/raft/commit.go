@@ -6,12 +6,20 @@ import (
 	"fmt"
 )
 
+// MaxCommand is the most bytes of JSON in a command. A batch that did not fit into a message would
+// keep its follower behind.
+const MaxCommand = 256 << 10
+
 // Propose appends the command, as JSON, and returns what Apply made of it. After ErrUnknown, or if
 // ctx ends, it may still be applied, so repeat it only if the state machine detects duplicates.
+// JSON replaces the bytes of a string that are not UTF-8, so put binary data into a []byte.
 func (n *Node) Propose(ctx context.Context, command any) (any, error) {
 	encoded, err := json.Marshal(command)
 	if err != nil {
 		return nil, fmt.Errorf("encode the command: %w", err)
+	}
+	if len(encoded) > MaxCommand {
+		return nil, ErrTooLarge
 	}
 	applied, err := n.submit(encoded)
 	if err != nil {

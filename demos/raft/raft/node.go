@@ -24,6 +24,8 @@ var (
 	ErrNotLeader = errors.New("this server is not the leader")
 	// ErrUnknown means that the command is in a log, and a later leader may still commit it.
 	ErrUnknown = errors.New("the leader stepped down, and the outcome is unknown")
+	// ErrTooLarge means that the command exceeds MaxCommand, and had no effect.
+	ErrTooLarge = errors.New("the command is too large")
 	// ErrStopped means that Run has ended.
 	ErrStopped = errors.New("this server has stopped")
 )

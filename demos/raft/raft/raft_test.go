@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -209,6 +210,16 @@ func TestAServerWhoseDiskFailsPromisesNothing(t *testing.T) {
 	_, err := n.onRequestVote(voteRequest{Term: 1, Candidate: "b"})
 	if err == nil || !errors.Is(n.Run(context.Background()), os.ErrClosed) {
 		t.Fatal("the server has carried on")
+	}
+}
+
+func TestACommandThatCouldBlockABatchIsRefused(t *testing.T) {
+	n := open(t, t.TempDir(), members[0], members[:1], nil)
+	n.become(Candidate, 1)
+	n.becomeLeader(t.Context(), 1)
+	_, err := n.Propose(t.Context(), strings.Repeat("x", MaxCommand))
+	if !errors.Is(err, ErrTooLarge) || n.log.last().Command != nil {
+		t.Fatalf("got %v, and the log ends at %d", err, n.log.last().Index)
 	}
 }
 
