@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -18,22 +19,25 @@ const decisionTimeout = 30 * time.Second
 
 func runServer(ctx context.Context) error {
 	all := strings.Split(*members, ",")
-	routes, err := newServer(cmp.Or(*self, *listen), all, *folder, *timeout)
+	acceptor, err := openAcceptor(*folder)
+	if err != nil {
+		return err
+	}
+	defer acceptor.Close()
+	routes, err := newServer(cmp.Or(*self, *listen), all, acceptor, *timeout)
 	if err != nil {
 		return err
 	}
 	return kit.Serve(ctx, *listen, routes)
 }
 
-func newServer(self string, all []string, folder string, wait time.Duration) (http.Handler, error) {
+func newServer(
+	self string, all []string, acceptor *paxos.Acceptor, wait time.Duration,
+) (http.Handler, error) {
 	// An acceptor that is named twice would have two votes.
 	distinct := slices.Compact(slices.Sorted(slices.Values(all)))
 	if !slices.Contains(all, self) || len(distinct) != len(all) {
 		return nil, fmt.Errorf("the members %q must differ, and include %q", all, self)
-	}
-	acceptor, err := openAcceptor(folder)
-	if err != nil {
-		return nil, err
 	}
 	var others []paxos.Peer
 	for _, member := range all {
@@ -47,13 +51,7 @@ func newServer(self string, all []string, folder string, wait time.Duration) (ht
 	}
 
 	mux := http.NewServeMux()
-	mux.Handle("POST /acceptor", kit.Handler(func(r *http.Request) (any, error) {
-		request, err := kit.Body[paxos.Request](r)
-		if err != nil {
-			return nil, err
-		}
-		return acceptor.Handle(r.Context(), request)
-	}))
+	mux.Handle("POST /acceptor", kit.Handle(acceptor.Handle))
 	mux.Handle("PUT /decisions/{name}", kit.Handler(func(r *http.Request) (any, error) {
 		value, err := kit.Body[string](r)
 		if err != nil {
@@ -61,7 +59,11 @@ func newServer(self string, all []string, folder string, wait time.Duration) (ht
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), decisionTimeout)
 		defer cancel()
-		return proposer.Propose(ctx, r.PathValue("name"), value)
+		chosen, err := proposer.Propose(ctx, r.PathValue("name"), value)
+		if errors.Is(err, paxos.ErrInvalid) {
+			return nil, kit.Status(http.StatusBadRequest, "%v", err)
+		}
+		return chosen, err
 	}))
 	return mux, nil
 }
@@ -71,6 +73,7 @@ func openAcceptor(folder string) (*paxos.Acceptor, error) {
 	if err != nil || !*forgetful {
 		return acceptor, err
 	}
+	defer acceptor.Close()
 	// The mistake: each start has an empty folder, as in a container without a volume.
 	empty, err := os.MkdirTemp(folder, "start")
 	if err != nil {

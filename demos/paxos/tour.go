@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"time"
+
+	"demos/paxos/paxos"
 )
 
 // tour has A chosen by a1 and a2, and then lets a3, which knows nothing of that, propose B.
@@ -33,6 +35,17 @@ func tour(ctx context.Context) error {
 		addresses = append(addresses, server.Listener.Addr().String())
 	}
 	const a1, a2, a3 = 0, 1, 2
+	var acceptors []*paxos.Acceptor
+	stopAll := func() {
+		for i := range running {
+			running[i].Store(nil)
+		}
+		for _, acceptor := range acceptors {
+			acceptor.Close()
+		}
+		acceptors = nil
+	}
+	defer stopAll()
 
 	for _, step := range []struct {
 		story       string
@@ -45,12 +58,14 @@ func tour(ctx context.Context) error {
 		{"Another failover is another decision.", []int{a2, a3}, a3, "failover-2", "B"},
 	} {
 		fmt.Println(step.story)
-		for i := range running {
-			running[i].Store(nil)
-		}
+		stopAll()
 		for _, i := range step.up {
-			folder := filepath.Join(root, fmt.Sprint(i))
-			routes, err := newServer(addresses[i], addresses, folder, 2*time.Second)
+			acceptor, err := openAcceptor(filepath.Join(root, fmt.Sprint(i)))
+			if err != nil {
+				return err
+			}
+			acceptors = append(acceptors, acceptor)
+			routes, err := newServer(addresses[i], addresses, acceptor, 2*time.Second)
 			if err != nil {
 				return err
 			}

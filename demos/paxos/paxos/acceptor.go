@@ -5,6 +5,7 @@ package paxos
 import (
 	"cmp"
 	"context"
+	"os"
 	"sync"
 )
 
@@ -35,10 +36,10 @@ type State struct {
 	Value    string `json:"value,omitempty"`
 }
 
-// An Acceptor votes, and keeps its promises and votes in a folder. Only one may use that folder.
+// An Acceptor votes, and keeps its promises and votes in a folder.
 type Acceptor struct {
 	mu     sync.Mutex
-	folder string
+	folder *os.File // holds the lock, and is nil after Close
 }
 
 // Handle grants the request unless the acceptor has promised a higher ballot.

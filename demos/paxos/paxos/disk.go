@@ -8,9 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
-// OpenAcceptor uses this folder, and makes it if only its parent exists.
+// OpenAcceptor locks this folder, and makes it if only its parent exists.
 func OpenAcceptor(folder string) (*Acceptor, error) {
 	if err := os.Mkdir(folder, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, fmt.Errorf("make the acceptor's folder: %w", err)
@@ -19,16 +20,37 @@ func OpenAcceptor(folder string) (*Acceptor, error) {
 	if err := syncFolder(folder + "/.."); err != nil {
 		return nil, fmt.Errorf("sync the acceptor's folder: %w", err)
 	}
-	return &Acceptor{folder: folder}, nil
+	opened, err := os.Open(folder)
+	if err != nil {
+		return nil, err
+	}
+	// Two acceptors in one folder would overwrite each other's promises.
+	if err := syscall.Flock(int(opened.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		_ = opened.Close()
+		return nil, fmt.Errorf("another server may be using %s: %w", folder, err)
+	}
+	return &Acceptor{folder: opened}, nil
+}
+
+// Close frees the folder. Requests that come later fail.
+func (a *Acceptor) Close() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	err := a.folder.Close()
+	a.folder = nil
+	return err
 }
 
 // path hashes the name, which may be long or have slashes.
 func (a *Acceptor) path(name string) string {
-	return filepath.Join(a.folder, fmt.Sprintf("%x", sha256.Sum256([]byte(name))))
+	return filepath.Join(a.folder.Name(), fmt.Sprintf("%x", sha256.Sum256([]byte(name))))
 }
 
 // load fails for a file that it cannot read. To begin afresh would be to break its promises.
 func (a *Acceptor) load(name string) (State, error) {
+	if a.folder == nil {
+		return State{}, fs.ErrClosed
+	}
 	var state State
 	content, err := os.ReadFile(a.path(name))
 	if err == nil {
@@ -42,7 +64,7 @@ func (a *Acceptor) load(name string) (State, error) {
 
 // save replaces the file, so that a power failure leaves either the old or the new state.
 func (a *Acceptor) save(name string, state State) error {
-	file, err := os.Create(filepath.Join(a.folder, "new"))
+	file, err := os.Create(filepath.Join(a.folder.Name(), "new"))
 	if err != nil {
 		return err
 	}
@@ -53,7 +75,7 @@ func (a *Acceptor) save(name string, state State) error {
 	if err := os.Rename(file.Name(), a.path(name)); err != nil {
 		return err
 	}
-	return syncFolder(a.folder)
+	return a.folder.Sync()
 }
 
 func syncFolder(path string) error {

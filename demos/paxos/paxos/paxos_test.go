@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +21,7 @@ func must(t testing.TB, err error) {
 func open(t testing.TB, folder string) *Acceptor {
 	acceptor, err := OpenAcceptor(folder)
 	must(t, err)
+	t.Cleanup(func() { acceptor.Close() })
 	return acceptor
 }
 
@@ -63,7 +65,9 @@ func TestAMinorityChoosesNothing(t *testing.T) {
 
 func TestAVoteIsAPromiseThatSurvivesARestart(t *testing.T) {
 	folder := t.TempDir()
-	accept(t, open(t, folder), 2, "B")
+	before := open(t, folder)
+	accept(t, before, 2, "B")
+	must(t, before.Close())
 	if state := accept(t, open(t, folder), 1, "A"); state.Value != "B" {
 		t.Fatalf("a lower ballot has left %+v", state)
 	}
@@ -71,7 +75,9 @@ func TestAVoteIsAPromiseThatSurvivesARestart(t *testing.T) {
 
 func TestNoBallotIsUsedTwice(t *testing.T) {
 	folder := t.TempDir()
-	first, _ := open(t, folder).nextBallot("x", "p", 0)
+	before := open(t, folder)
+	first, _ := before.nextBallot("x", "p", 0)
+	must(t, before.Close())
 	second, err := open(t, folder).nextBallot("x", "p", 0)
 	if err != nil || second.Compare(first) <= 0 {
 		t.Fatalf("got %v after %v, %v", second, first, err)
@@ -83,6 +89,31 @@ func TestADamagedAcceptorDoesNotVote(t *testing.T) {
 	must(t, os.WriteFile(a.path("x"), nil, 0o600))
 	if state, err := a.Handle(t.Context(), Request{Name: "x", Ballot: Ballot{1, "p"}}); err == nil {
 		t.Fatalf("got %+v", state)
+	}
+}
+
+func TestTwoAcceptorsCannotShareAFolder(t *testing.T) {
+	folder := t.TempDir()
+	first := open(t, folder)
+	if _, err := OpenAcceptor(folder); err == nil {
+		t.Fatal("the folder was opened twice")
+	}
+	must(t, first.Close())
+	if _, err := first.Handle(t.Context(), Request{Name: "x", Ballot: Ballot{1, "p"}}); err == nil {
+		t.Fatal("it votes without its lock")
+	}
+}
+
+func TestWhatMightNotReachTheOthersIsRefused(t *testing.T) {
+	local := open(t, t.TempDir())
+	if _, err := NewProposer("\xff", local, nil, time.Second); err == nil {
+		t.Error("an ID that is not UTF-8 was accepted")
+	}
+	p, _ := NewProposer("p", local, nil, time.Second)
+	for _, value := range []string{"\xff", strings.Repeat("x", maxSize)} {
+		if _, err := p.Propose(t.Context(), "x", value); !errors.Is(err, ErrInvalid) {
+			t.Errorf("%.9q was accepted", value)
+		}
 	}
 }
 

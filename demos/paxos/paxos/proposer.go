@@ -10,6 +10,12 @@ import (
 	"unicode/utf8"
 )
 
+// maxSize keeps each request small enough for a Peer to carry.
+const maxSize = 64 << 10
+
+// ErrInvalid means that nothing was proposed, and that a retry cannot help.
+var ErrInvalid = errors.New("the name and the value must be UTF-8, and at most 64 KiB together")
+
 // A Peer delivers a request to the Handle of another server's Acceptor. It must obey ctx.
 type Peer func(ctx context.Context, request Request) (State, error)
 
@@ -26,8 +32,8 @@ type Proposer struct {
 func NewProposer(
 	id string, local *Acceptor, others []Peer, timeout time.Duration,
 ) (*Proposer, error) {
-	if id == "" || local == nil || timeout <= 0 {
-		return nil, errors.New("a proposer needs an ID, an acceptor and a timeout")
+	if id == "" || !utf8.ValidString(id) || local == nil || timeout <= 0 {
+		return nil, errors.New("a proposer needs an ID in UTF-8, an acceptor and a timeout")
 	}
 	return &Proposer{id, local, append([]Peer{local.Handle}, others...), timeout}, nil
 }
@@ -36,8 +42,8 @@ func NewProposer(
 // until ctx ends. After an error the value may still be chosen: propose again to find out.
 func (p *Proposer) Propose(ctx context.Context, name, value string) (string, error) {
 	// JSON would change such bytes, so this server would report another value than the rest.
-	if !utf8.ValidString(name) || !utf8.ValidString(value) {
-		return "", errors.New("the name and the value must be UTF-8")
+	if !utf8.ValidString(name) || !utf8.ValidString(value) || len(name)+len(value) > maxSize {
+		return "", ErrInvalid
 	}
 	var highest uint64
 	for {
