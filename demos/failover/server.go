@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -27,8 +28,8 @@ func runServer(ctx context.Context) error {
 }
 
 func runMonitor(ctx context.Context) error {
-	failover.Monitor{Servers: peersExcept(""), Timeout: *timeout, DownAfter: *downAfter}.Run(ctx)
-	return nil
+	monitor := failover.Monitor{Servers: peersExcept(""), Timeout: *timeout, DownAfter: *downAfter}
+	return monitor.Run(ctx)
 }
 
 func peersExcept(self string) (peers []failover.Peer) {
@@ -46,6 +47,9 @@ func routes(server *failover.Server, patience time.Duration) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("PUT /orders/{id}", kit.Handler(func(r *http.Request) (any, error) {
 		appended, err := server.Append(r.PathValue("id"))
+		if errors.Is(err, failover.ErrNotUTF8) {
+			return nil, kit.Status(http.StatusBadRequest, "%v", err)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -63,20 +67,10 @@ func routes(server *failover.Server, patience time.Duration) http.Handler {
 	mux.Handle("POST /status", kit.Handler(func(r *http.Request) (any, error) {
 		return server.Status(r.Context())
 	}))
-	mux.Handle("POST /fence", handle(server.Fence))
-	mux.Handle("POST /promote", handle(server.Promote))
-	mux.Handle("POST /copy", handle(server.Copy))
+	mux.Handle("POST /fence", kit.Handle(server.Fence))
+	mux.Handle("POST /promote", kit.Handle(server.Promote))
+	mux.Handle("POST /copy", kit.Handle(server.Copy))
 	return mux
-}
-
-func handle[T any](method func(context.Context, T) (failover.Status, error)) kit.Handler {
-	return func(r *http.Request) (any, error) {
-		body, err := kit.Body[T](r)
-		if err != nil {
-			return nil, err
-		}
-		return method(r.Context(), body)
-	}
 }
 
 // remote is the client of the server at this URL.

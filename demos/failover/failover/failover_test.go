@@ -46,8 +46,9 @@ func TestTheEpochCountsBeforeTheLength(t *testing.T) {
 
 func TestAFenceSurvivesARestart(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "journal")
-	_, err := open(t, path).Fence(t.Context(), 2)
-	must(t, err)
+	before := open(t, path)
+	_, err := before.Fence(t.Context(), 2)
+	must(t, errors.Join(err, before.Close()))
 	status, err := open(t, path).Copy(t.Context(), Batch{1, 0, []string{"late"}})
 	if err != nil || status != (Status{Promised: 2}) {
 		t.Fatalf("got %+v, %v", status, err)
@@ -62,7 +63,7 @@ func TestAPrimaryConfirmsOnlyUntilItsReplicasAreFenced(t *testing.T) {
 		monitor := Monitor{[]Peer{a, b, c}, time.Second, 3 * time.Second}
 		watching, stop := context.WithTimeout(t.Context(), time.Minute)
 		defer stop()
-		monitor.Run(watching)
+		must(t, monitor.Run(watching))
 		appended, err := a.Append("kept")
 		must(t, err)
 		must(t, a.Wait(t.Context(), appended))
@@ -79,6 +80,23 @@ func TestAPrimaryConfirmsOnlyUntilItsReplicasAreFenced(t *testing.T) {
 			t.Fatalf("the old primary answers %v", err)
 		}
 	})
+}
+
+func TestAWriteThatJSONWouldChangeIsRefused(t *testing.T) {
+	s := fresh(t)
+	_, err := failover(t, 1, s)
+	must(t, err)
+	if _, err := s.Append("\xff"); !errors.Is(err, ErrNotUTF8) || len(s.writes) > 0 {
+		t.Fatalf("got %v, and the server has %q", err, s.writes)
+	}
+}
+
+func TestAMonitorWithoutDownAfterIsRefused(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if (Monitor{Servers: []Peer{fresh(t)}, Timeout: time.Second}).Run(ctx) == nil {
+		t.Fatal("it was accepted")
+	}
 }
 
 func BenchmarkConfirmedWrite(b *testing.B) {

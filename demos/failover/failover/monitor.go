@@ -3,6 +3,7 @@ package failover
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -18,8 +19,12 @@ type Monitor struct {
 	DownAfter time.Duration // how long there may be no primary
 }
 
-// Run watches the servers until ctx ends.
-func (m Monitor) Run(ctx context.Context) {
+// Run watches the servers until ctx ends. It fails only for a missing setting.
+func (m Monitor) Run(ctx context.Context) error {
+	// With a DownAfter of zero, it would replace a healthy primary at each check.
+	if len(m.Servers) == 0 || m.Timeout <= 0 || m.DownAfter <= 0 {
+		return errors.New("a monitor needs servers, and both durations above zero")
+	}
 	for lastSeen := time.Now(); ctx.Err() == nil; {
 		statuses := m.ask(ctx, Peer.Status)
 		epoch := 0
@@ -42,6 +47,7 @@ func (m Monitor) Run(ctx context.Context) {
 		case <-time.After(m.Timeout):
 		}
 	}
+	return nil
 }
 
 // Failover fences a majority, promotes the most advanced of them, and returns its index, or -1.

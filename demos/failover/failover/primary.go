@@ -5,10 +5,15 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unicode/utf8"
 )
 
 // Append stores a write on the primary alone. Confirm it only after Wait, which takes the result.
 func (s *Server) Append(write string) (Status, error) {
+	// JSON would replace other bytes, so the write would differ on the replicas and on the disk.
+	if !utf8.ValidString(write) {
+		return Status{}, ErrNotUTF8
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.status.IsPrimary {

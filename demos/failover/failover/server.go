@@ -11,8 +11,12 @@ import (
 	"sync"
 )
 
-// ErrNotPrimary means that the caller must look for the primary elsewhere.
-var ErrNotPrimary = errors.New("not the primary")
+var (
+	// ErrNotPrimary means that the caller must look for the primary elsewhere.
+	ErrNotPrimary = errors.New("not the primary")
+	// ErrNotUTF8 means that the write was not stored, and that a retry cannot help.
+	ErrNotUTF8 = errors.New("a write must be UTF-8")
+)
 
 // A Status says how far a server has got.
 type Status struct {
