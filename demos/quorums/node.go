@@ -24,6 +24,7 @@ func runNode(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	defer n.store.Close()
 	defer n.coordinator.Wait()
 	return kit.Serve(ctx, *listen, n.routes())
 }
@@ -59,14 +60,18 @@ func (n node) routes() http.Handler {
 		if err != nil {
 			return nil, err
 		}
-		return "stored", n.coordinator.Write(r.Context(), r.PathValue("key"), value)
+		err = n.coordinator.Write(r.Context(), r.PathValue("key"), value)
+		if errors.Is(err, quorum.ErrInvalid) {
+			return nil, kit.Status(http.StatusBadRequest, "%v", err)
+		}
+		return "stored", err
 	}))
-	mux.Handle("POST /replica/{key}", kit.Handler(func(r *http.Request) (any, error) {
+	mux.Handle("POST /replica", kit.Handler(func(r *http.Request) (any, error) {
 		version, err := kit.Body[quorum.Version](r)
 		if err != nil {
 			return nil, err
 		}
-		return n.store.Offer(r.Context(), r.PathValue("key"), version)
+		return n.store.Offer(r.Context(), r.URL.Query().Get("key"), version)
 	}))
 	return mux
 }
@@ -90,7 +95,8 @@ type remote string
 
 func (r remote) Offer(ctx context.Context, key string, v quorum.Version) (quorum.Version, error) {
 	var stored quorum.Version
-	address := "http://" + string(r) + "/replica/" + url.PathEscape(key)
+	// A path could not carry keys such as "" or "..".
+	address := "http://" + string(r) + "/replica?key=" + url.QueryEscape(key)
 	err := kit.Client{}.Call(ctx, "POST", address, v, &stored)
 	return stored, err
 }

@@ -29,6 +29,7 @@ func tour(ctx context.Context) error {
 		if stores[i], err = quorum.Open(filepath.Join(dir, fmt.Sprint(i))); err != nil {
 			return err
 		}
+		defer stores[i].Close()
 	}
 	urls := map[int32]string{}
 	var coordinators []*quorum.Coordinator

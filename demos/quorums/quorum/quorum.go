@@ -11,10 +11,18 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unicode/utf8"
 )
 
-// ErrNoQuorum means that too few replicas have answered.
-var ErrNoQuorum = errors.New("no quorum")
+// maxValue keeps a value from being stored on the local replica while no message can carry it.
+const maxValue = 1 << 20
+
+var (
+	// ErrNoQuorum means that too few replicas have answered.
+	ErrNoQuorum = errors.New("no quorum")
+	// ErrInvalid means that nothing was written, and that a retry cannot help.
+	ErrInvalid = errors.New("a value must be UTF-8, and at most 1 MiB")
+)
 
 // A Version is a value with its place among the writes of its key. The zero Version stands for a
 // key that was never written.
@@ -35,7 +43,8 @@ type Replica interface {
 	Offer(ctx context.Context, key string, version Version) (Version, error)
 }
 
-// A Coordinator reads and writes at quorums. Any number of them may use the same replicas.
+// A Coordinator reads and writes at quorums. Any number of them may use the same replicas, but
+// all with the same r and w, or one's reads could miss another's writes.
 type Coordinator struct {
 	replicas []Replica
 	r, w     int
@@ -58,6 +67,10 @@ func New(replicas []Replica, r, w int, timeout time.Duration) (*Coordinator, err
 
 // Write replaces the value. An error is no rollback: the value may still appear later.
 func (c *Coordinator) Write(ctx context.Context, key, value string) error {
+	// JSON would replace other bytes, so the value would differ among the replicas.
+	if !utf8.ValidString(value) || len(value) > maxValue {
+		return ErrInvalid
+	}
 	// Counting on from the newest version orders the writes without a clock.
 	newest, _, err := c.Peek(ctx, key)
 	if err != nil {

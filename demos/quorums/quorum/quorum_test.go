@@ -3,6 +3,7 @@ package quorum
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -98,6 +99,29 @@ func TestAStoreKeepsTheNewestAcrossARestart(t *testing.T) {
 		if got, err := store.Offer(t.Context(), "a/b", offer); err != nil || got != newer {
 			t.Fatalf("after %v it has %v, %v", offer, got, err)
 		}
+		must(t, store.Close())
+	}
+}
+
+func TestAValueThatMightNotReachTheOthersIsRefused(t *testing.T) {
+	c := twoOf(t, &fake{}, &fake{})
+	for _, value := range []string{"\xff", strings.Repeat("x", maxValue+1)} {
+		if !errors.Is(c.Write(t.Context(), "k", value), ErrInvalid) {
+			t.Errorf("%.9q was accepted", value)
+		}
+	}
+}
+
+func TestTwoStoresCannotShareAFolder(t *testing.T) {
+	dir := t.TempDir()
+	first, err := Open(dir)
+	must(t, err)
+	if _, err := Open(dir); err == nil {
+		t.Fatal("the folder was opened twice")
+	}
+	must(t, first.Close())
+	if _, err := first.Offer(t.Context(), "k", Version{Counter: 1}); err == nil {
+		t.Fatal("it writes without its lock")
 	}
 }
 

@@ -10,27 +10,46 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 )
 
 // A Store is a replica with one file for each key. A replica that forgot what it has confirmed
 // would break the overlap of the quorums.
 type Store struct {
-	dir    string
+	dir    *os.File // holds the lock
 	mu     sync.Mutex
 	cache  sync.Map // from each key to the last version that this process has saved
 	broken error    // after a failed write, a file may show a version that is not on the disk
 }
 
-// Open uses the folder, and creates it if its parent exists.
+// Open locks the folder, and creates it if its parent exists.
 func Open(dir string) (*Store, error) {
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, fmt.Errorf("open the store: %w", err)
 	}
-	// The last process may have been killed between a rename and its sync.
-	if err := errors.Join(syncDir(dir), syncDir(filepath.Join(dir, ".."))); err != nil {
+	opened, err := os.Open(dir)
+	if err != nil {
 		return nil, fmt.Errorf("open the store: %w", err)
 	}
-	return &Store{dir: dir}, nil
+	// Two replicas in one folder would be one copy, and could replace a version with an older one.
+	if err := syscall.Flock(int(opened.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		_ = opened.Close()
+		return nil, fmt.Errorf("another node may be using %s: %w", dir, err)
+	}
+	// The last process may have been killed between a rename and its sync.
+	if err := errors.Join(opened.Sync(), syncDir(filepath.Join(dir, ".."))); err != nil {
+		_ = opened.Close()
+		return nil, fmt.Errorf("open the store: %w", err)
+	}
+	return &Store{dir: opened}, nil
+}
+
+// Close frees the folder. The store then takes no more writes.
+func (s *Store) Close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.broken = fs.ErrClosed
+	return s.dir.Close()
 }
 
 // Offer implements Replica. After a failed write, it takes no more until it is opened again.
@@ -45,7 +64,7 @@ func (s *Store) Offer(_ context.Context, key string, version Version) (Version, 
 		return Version{}, s.broken
 	}
 	// The hash makes a safe name of any key.
-	path := filepath.Join(s.dir, fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
+	path := filepath.Join(s.dir.Name(), fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
 	var stored Version
 	data, err := os.ReadFile(path)
 	if err == nil {
