@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -15,7 +16,7 @@ func runController(ctx context.Context) error {
 		return err
 	}
 	defer c.Close()
-	return kit.Serve(ctx, *controller, handle(c.Heartbeat))
+	return kit.Serve(ctx, *controller, kit.Handle(c.Heartbeat))
 }
 
 func runBroker(ctx context.Context) error {
@@ -35,16 +36,16 @@ func runBroker(ctx context.Context) error {
 	go broker.Run(ctx)
 
 	mux := http.NewServeMux()
-	mux.Handle("POST /fetch", handle(broker.Fetch))
-	mux.Handle("POST /append", handle(func(ctx context.Context, r replog.Record) (int, error) {
+	mux.Handle("POST /fetch", kit.Handle(broker.Fetch))
+	mux.Handle("POST /append", kit.Handle(func(ctx context.Context, r replog.Record) (int, error) {
 		ctx, cancel := context.WithTimeout(ctx, *tick*6)
 		defer cancel()
 		return produce(ctx, broker, r)
 	}))
-	mux.Handle("POST /read", handle(func(_ context.Context, from int) ([]replog.Record, error) {
+	mux.Handle("POST /read", kit.Handle(func(_ context.Context, from int) ([]replog.Record, error) {
 		return broker.Read(from)
 	}))
-	mux.Handle("POST /offset", handle(func(_ context.Context, group string) (int, error) {
+	mux.Handle("POST /offset", kit.Handle(func(_ context.Context, group string) (int, error) {
 		return broker.Offset(group)
 	}))
 	return kit.Serve(ctx, *listen, mux)
@@ -53,21 +54,14 @@ func runBroker(ctx context.Context) error {
 // produce returns the offset of the record, once it is confirmed.
 func produce(ctx context.Context, broker *replog.Broker, record replog.Record) (int, error) {
 	at, err := broker.Append(record)
+	if errors.Is(err, replog.ErrInvalid) {
+		return 0, kit.Status(http.StatusBadRequest, "%v", err)
+	}
 	if err != nil || *acksOne {
 		// The mistake is not to wait: the next leader may lack the record, and reuse its offset.
 		return at.Offset, err
 	}
 	return at.Offset, broker.Wait(ctx, at)
-}
-
-func handle[In, Out any](method func(context.Context, In) (Out, error)) kit.Handler {
-	return func(r *http.Request) (any, error) {
-		body, err := kit.Body[In](r)
-		if err != nil {
-			return nil, err
-		}
-		return method(r.Context(), body)
-	}
 }
 
 func call[Out any](ctx context.Context, target string, in any) (out Out, err error) {

@@ -11,8 +11,12 @@ import (
 	"time"
 )
 
-// ErrNotLeader means that the caller must look for the leader elsewhere.
-var ErrNotLeader = errors.New("not the leader")
+var (
+	// ErrNotLeader means that the caller must look for the leader elsewhere.
+	ErrNotLeader = errors.New("not the leader")
+	// ErrInvalid means that the record was not stored, and that a retry cannot help.
+	ErrInvalid = errors.New("the record is invalid")
+)
 
 // A Record has a producer's value or, if it names a group, the offset that this has committed.
 type Record struct {

@@ -38,6 +38,11 @@ func OpenController(path string, brokers []string, timeout time.Duration) (*Cont
 	if len(brokers) == 0 || timeout <= 0 {
 		return nil, errors.New("a controller needs brokers, and a timeout above zero")
 	}
+	// A broker that is named twice would count as two copies.
+	distinct := slices.Compact(slices.Sorted(slices.Values(brokers)))
+	if len(distinct) != len(brokers) || slices.Contains(brokers, "") {
+		return nil, errors.New("each broker needs a name of its own")
+	}
 	c := &Controller{timeout: timeout, lastSeen: time.Now()}
 	c.current = Assignment{Version: 1, Leader: brokers[0], ISR: slices.Clone(brokers)}
 	var err error

@@ -2,12 +2,17 @@ package replog
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"slices"
 	"time"
+	"unicode/utf8"
 )
 
-const maxBatch = 500
+// A batch must fit into a message, or a follower that has fallen behind would never catch up.
+const (
+	maxBatch = 500     // records
+	maxBytes = 1 << 20 // in a batch, and so in a record; JSON can make six of each
+)
 
 // A Position names a record. Another leader may put another record at the same offset.
 type Position struct {
@@ -36,9 +41,28 @@ func (b *Broker) Append(record Record) (Position, error) {
 	if !b.isLeader() {
 		return Position{}, ErrNotLeader
 	}
+	if err := record.validate(len(b.log)); err != nil {
+		return Position{}, err
+	}
 	record.Epoch = b.assignment.Epoch
 	at := Position{record.Epoch, len(b.log)}
 	return at, b.save(Batch{at.Offset, []Record{record}})
+}
+
+func (r Record) size() int { return len(r.Value) + len(r.Group) }
+
+// validate takes the length of the log.
+func (r Record) validate(end int) error {
+	switch {
+	// JSON would replace other bytes, so the record would differ on the followers and on the disk.
+	case !utf8.ValidString(r.Value) || !utf8.ValidString(r.Group) || r.size() > maxBytes:
+		return fmt.Errorf("%w: it must be UTF-8, and at most %d bytes", ErrInvalid, maxBytes)
+	case r.Group != "" && r.Value != "":
+		return fmt.Errorf("%w: consumers would skip a value that has a group", ErrInvalid)
+	case r.Next < 0 || r.Next > end:
+		return fmt.Errorf("%w: the log has no offset %d", ErrInvalid, r.Next)
+	}
+	return nil
 }
 
 // Wait returns nil when the record is committed. After an error it may survive or not.
@@ -52,36 +76,6 @@ func (b *Broker) Wait(ctx context.Context, at Position) error {
 		return ErrNotLeader
 	}
 	return err
-}
-
-// Read returns some committed records from an offset on, or none if there are none yet.
-func (b *Broker) Read(from int) ([]Record, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !b.isLeader() {
-		return nil, ErrNotLeader
-	}
-	if from < 0 {
-		return nil, errors.New("an offset cannot be negative")
-	}
-	from = min(from, b.watermark)
-	return slices.Clone(b.log[from:min(b.watermark, from+maxBatch)]), nil
-}
-
-// Offset returns where a group continues: the Next of its last record, or else 0. A consumer
-// appends such a record after it has processed everything before Next.
-func (b *Broker) Offset(group string) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !b.isLeader() {
-		return 0, ErrNotLeader
-	}
-	for _, record := range slices.Backward(b.log) {
-		if record.Group == group {
-			return record.Next, nil
-		}
-	}
-	return 0, nil
 }
 
 // Fetch answers a follower. If there is nothing new, it waits up to a tick.
@@ -118,7 +112,19 @@ func (b *Broker) Fetch(ctx context.Context, request Fetch) (Batch, error) {
 	if b.assignment.Epoch != request.Epoch {
 		return Batch{}, ErrNotLeader
 	}
-	return Batch{from, slices.Clone(b.log[from:min(len(b.log), from+maxBatch)])}, nil
+	return Batch{from, firstBatch(b.log[from:])}, nil
+}
+
+// firstBatch returns a copy of as many records as fit into a batch.
+func firstBatch(records []Record) []Record {
+	size := 0
+	for i, record := range records {
+		size += record.size()
+		if i == maxBatch || i > 0 && size > maxBytes {
+			return slices.Clone(records[:i])
+		}
+	}
+	return slices.Clone(records)
 }
 
 // advance raises the high watermark to the shortest log in the ISR, and wakes all who wait.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -58,6 +59,15 @@ func start(t testing.TB, tick time.Duration) *cluster {
 		running.Go(func() { broker.Run(t.Context()) })
 	}
 	return c
+}
+
+// leading returns a leader without a file, which has committed the log.
+func leading(log []Record) *Broker {
+	return &Broker{
+		config: Config{Name: "b1"}, assignment: Assignment{Leader: "b1"},
+		log: log, watermark: len(log),
+		followers: map[string]progress{}, changed: make(chan struct{}),
+	}
 }
 
 func produce(t testing.TB, b *Broker, record Record) error {
@@ -135,6 +145,53 @@ func TestTheControllerIgnoresLateRequestsAndElectsOnlyFromTheISR(t *testing.T) {
 			t.Fatalf("got %+v", got)
 		}
 	})
+}
+
+func TestARecordThatWouldBeChangedOrSkippedIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader := start(t, time.Second).brokers["b1"]
+		for i, record := range []Record{
+			{Value: "\xff"}, {Group: "\xff"}, {Value: strings.Repeat("x", maxBytes+1)},
+			{Group: "billing", Value: "order"},
+			{Group: "billing", Next: -1}, {Group: "billing", Next: 99},
+		} {
+			if _, err := leader.Append(record); !errors.Is(err, ErrInvalid) {
+				t.Errorf("record %d was accepted", i)
+			}
+		}
+	})
+}
+
+func TestABatchIsLimitedInBytes(t *testing.T) {
+	b := leading(slices.Repeat([]Record{{Value: strings.Repeat("x", maxBytes/2)}}, 5))
+	batch, err := b.Fetch(t.Context(), Fetch{Follower: "b2"})
+	must(t, err)
+	records, err := b.Read(0)
+	if len(batch.Records) != 2 || len(records) != 2 {
+		t.Fatalf("fetched %d, and read %d, %v", len(batch.Records), len(records), err)
+	}
+}
+
+func TestABrokerThatIsNamedTwiceOrNotAtAllIsRefused(t *testing.T) {
+	for _, brokers := range [][]string{{"b1", "b1"}, {"", "b1"}} {
+		path := filepath.Join(t.TempDir(), "controller")
+		if _, err := OpenController(path, brokers, time.Second); err == nil {
+			t.Errorf("%q were accepted", brokers)
+		}
+	}
+}
+
+func TestAConsumerGetsPastABatchOfOtherGroupsOffsets(t *testing.T) {
+	offsets := slices.Repeat([]Record{{Group: "shipping"}}, maxBatch+1)
+	b := leading(append(offsets, Record{Value: "order"}))
+	values, next, err := b.Poll("billing")
+	if !slices.Equal(values, []string{"order"}) || next != len(b.log) {
+		t.Fatalf("got %q up to %d, %v", values, next, err)
+	}
+	b = leading(append(b.log, Record{Group: "billing", Next: next}))
+	if values, _, err := b.Poll("billing"); len(values) > 0 || err != nil {
+		t.Fatalf("after the commit it got %q, %v", values, err)
+	}
 }
 
 func BenchmarkCommit(b *testing.B) {
