@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -34,12 +35,13 @@ func runServer(ctx context.Context) error {
 	return kit.Serve(ctx, *listen, mux)
 }
 
+// handle answers a refusal with 400, so that nobody takes it for an outage.
 func handle[In, Out any](method func(context.Context, In) (Out, error)) kit.Handler {
 	return func(r *http.Request) (any, error) {
-		body, err := kit.Body[In](r)
-		if err != nil {
-			return nil, err
+		answer, err := kit.Handle(method)(r)
+		if errors.Is(err, shard.ErrRefused) {
+			return nil, kit.Status(http.StatusBadRequest, "%v", err)
 		}
-		return method(r.Context(), body)
+		return answer, err
 	}
 }

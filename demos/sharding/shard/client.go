@@ -9,7 +9,11 @@ import (
 	"time"
 )
 
-const retryPause = 20 * time.Millisecond
+const (
+	retryPause = 20 * time.Millisecond
+	// maxRedirects ends the circles in which servers with different founders send a client.
+	maxRedirects = 100
+)
 
 // A Client remembers the owner of each slot, and learns of moves from redirects.
 type Client struct {
@@ -26,7 +30,11 @@ func (c *Client) Do(ctx context.Context, request Request) (string, error) {
 	if len(c.Seeds) == 0 {
 		return "", errors.New("a client needs a seed")
 	}
+	if err := request.validate(); err != nil {
+		return "", err
+	}
 	slot := SlotOf(request.Key)
+	redirects := 0
 	for ctx.Err() == nil {
 		server, _ := c.owners.LoadOrStore(slot, c.Seeds[rand.N(len(c.Seeds))])
 		reply, err := c.Call(ctx, server.(string), request)
@@ -36,6 +44,9 @@ func (c *Client) Do(ctx context.Context, request Request) (string, error) {
 			c.owners.Delete(slot)
 			return "", fmt.Errorf("ask %s for %q: %w", server, request.Key, err)
 		case reply.MovedTo != "":
+			if redirects++; redirects > maxRedirects {
+				return "", fmt.Errorf("the servers disagree on the owner of slot %d", slot)
+			}
 			c.owners.Store(slot, reply.MovedTo)
 		case reply.TryAgain:
 			select {

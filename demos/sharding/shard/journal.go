@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
 // A journal is a file of changes, one on each line, which survives a power failure.
@@ -17,7 +18,7 @@ type journal[T any] struct {
 	broken error // after a failed write, nobody knows what the disk has
 }
 
-// openJournal calls apply for each change that the file has.
+// openJournal locks the file, and calls apply for each change that it has.
 func openJournal[T any](path string, apply func(T)) (*journal[T], error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
@@ -30,6 +31,10 @@ func openJournal[T any](path string, apply func(T)) (*journal[T], error) {
 }
 
 func replay[T any](file *os.File, apply func(T)) error {
+	// A second process would cut off what the first is writing, and mix its own changes in.
+	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		return fmt.Errorf("another process may be using it: %w", err)
+	}
 	data, err := io.ReadAll(file)
 	if err != nil {
 		return err

@@ -33,3 +33,13 @@ func TestAJournalDropsATornEndButRefusesOtherDamage(t *testing.T) {
 		t.Fatal("a damaged first line was accepted")
 	}
 }
+
+func TestAJournalHasOneUser(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "journal")
+	first, err := openJournal(path, func(int) {})
+	must(t, err)
+	defer first.file.Close()
+	if _, err := openJournal(path, func(int) {}); err == nil {
+		t.Fatal("the file was opened twice")
+	}
+}

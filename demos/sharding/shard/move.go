@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -45,8 +44,8 @@ func (s *Server) adopt(plan Plan) error {
 	if plan.Version <= s.plan.Version {
 		return nil
 	}
-	if len(plan.Servers) == 0 {
-		return errors.New("a plan needs a server")
+	if err := plan.validate(); err != nil {
+		return err
 	}
 	return s.save(change{Plan: &plan})
 }
@@ -86,7 +85,7 @@ func (s *Server) Run(ctx context.Context, interval, timeout time.Duration) {
 // Rebalance moves one slot after the other, each within the timeout. It stops at the first error,
 // so that a dead target makes only one of this server's slots unavailable.
 func (s *Server) Rebalance(ctx context.Context, timeout time.Duration) error {
-	for {
+	for ctx.Err() == nil {
 		handover, ok, err := s.giveUp()
 		if err != nil || !ok {
 			return err
@@ -95,6 +94,7 @@ func (s *Server) Rebalance(ctx context.Context, timeout time.Duration) error {
 			return fmt.Errorf("move slot %d: %w", handover.Slot.Number, err)
 		}
 	}
+	return ctx.Err()
 }
 
 // giveUp returns an unfinished handover, or else begins the next. From then on there is no way

@@ -16,6 +16,10 @@ import (
 // choose enough of them to keep each small.
 const Slots = 32
 
+// MaxSlotBytes limits the keys and values of a slot. A move is never undone, so a slot that Send
+// could not carry would be unavailable for ever. JSON can make six bytes of each.
+const MaxSlotBytes = 1 << 20
+
 const pointsPerServer = 100
 
 // SlotOf returns the slot of a key.

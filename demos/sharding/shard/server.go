@@ -3,15 +3,28 @@ package shard
 import (
 	"context"
 	"errors"
-	"maps"
+	"fmt"
+	"slices"
 	"strconv"
 	"sync"
+	"unicode/utf8"
 )
+
+// ErrRefused means that the request had no effect, and that a retry cannot help.
+var ErrRefused = errors.New("refused")
 
 // A Request reads a key, or writes it if it has a value.
 type Request struct {
 	Key   string
 	Value *string `json:",omitempty"`
+}
+
+// validate refuses bytes that JSON would replace, in a message or in the journal.
+func (r Request) validate() error {
+	if !utf8.ValidString(r.Key) || r.Value != nil && !utf8.ValidString(*r.Value) {
+		return fmt.Errorf("%w: keys and values must be UTF-8", ErrRefused)
+	}
+	return nil
 }
 
 // A Reply has the value, unless it tells the client to ask elsewhere or later.
@@ -27,6 +40,15 @@ type Plan struct {
 	Servers []string
 }
 
+// validate refuses an empty name, since a redirect to it would look like a success.
+func (p Plan) validate() error {
+	isBad := func(name string) bool { return name == "" || !utf8.ValidString(name) }
+	if len(p.Servers) == 0 || slices.ContainsFunc(p.Servers, isBad) {
+		return fmt.Errorf("%w: %q is no list of servers' names", ErrRefused, p.Servers)
+	}
+	return nil
+}
+
 // A Slot is what one server knows of a slot.
 type Slot struct {
 	Number   int
@@ -34,6 +56,19 @@ type Slot struct {
 	Owner    string
 	IsMoving bool // this server has given it up, but the owner may not have the data yet
 	Data     map[string]string
+
+	size int // of Data, as entrySize counts it
+}
+
+// entrySize counts one more byte for the punctuation, so that JSON needs at most six for each.
+func entrySize(key, value string) int { return len(key) + len(value) + 1 }
+
+func (s Slot) sizeAfter(write Request) int {
+	size := s.size + entrySize(write.Key, *write.Value)
+	if old, exists := s.Data[write.Key]; exists {
+		size -= entrySize(write.Key, old)
+	}
+	return size
 }
 
 // Config has the settings of a server.
@@ -49,9 +84,10 @@ type Config struct {
 
 // A change is a line of the journal. Its fields are set as needed.
 type change struct {
-	Write *Request `json:",omitempty"`
-	Slot  *Slot    `json:",omitempty"`
-	Plan  *Plan    `json:",omitempty"`
+	Write  *Request `json:",omitempty"`
+	Slot   *Slot    `json:",omitempty"`
+	Plan   *Plan    `json:",omitempty"`
+	Origin string   `json:",omitempty"`
 }
 
 // A Server keeps the keys of its slots. At most one server serves a slot at any time.
@@ -60,6 +96,7 @@ type Server struct {
 
 	mu      sync.Mutex
 	journal *journal[change]
+	origin  string // the name and the founders with which the journal was begun
 	slots   [Slots]Slot
 	plan    Plan
 	targets [Slots]string // who should own each slot under the plan
@@ -67,16 +104,30 @@ type Server struct {
 
 // Open recovers a server from its file.
 func Open(path string, config Config) (s *Server, err error) {
-	if config.Name == "" || len(config.Founders) == 0 || config.Send == nil {
-		return nil, errors.New("a server needs a name, the founders, and a way to send")
+	if config.Name == "" || config.Send == nil {
+		return nil, errors.New("a server needs a name, and a way to send")
+	}
+	founders := Plan{Servers: slices.Sorted(slices.Values(config.Founders))}
+	if err := founders.validate(); err != nil {
+		return nil, fmt.Errorf("the founders: %w", err)
 	}
 	s = &Server{config: config}
-	s.apply(change{Plan: &Plan{Servers: config.Founders}})
+	s.apply(change{Plan: &founders})
 	for number, owner := range s.targets {
 		s.apply(change{Slot: &Slot{Number: number, Owner: owner}})
 	}
 	if s.journal, err = openJournal(path, s.apply); err != nil {
 		return nil, err
+	}
+	// With another name or other founders, slots would change their owners without their data.
+	origin := fmt.Sprintf("%q with the founders %q", config.Name, founders.Servers)
+	if s.origin == "" {
+		err = s.save(change{Origin: origin})
+	} else if s.origin != origin {
+		err = fmt.Errorf("%s belongs to %s", path, s.origin)
+	}
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
@@ -86,6 +137,9 @@ func (s *Server) Close() error { return s.journal.file.Close() }
 
 // Do serves a request if this server owns the slot of its key. A missing key has the value "".
 func (s *Server) Do(_ context.Context, request Request) (Reply, error) {
+	if err := request.validate(); err != nil {
+		return Reply{}, err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	slot := &s.slots[SlotOf(request.Key)]
@@ -96,6 +150,9 @@ func (s *Server) Do(_ context.Context, request Request) (Reply, error) {
 		return Reply{MovedTo: slot.Owner}, nil
 	}
 	if request.Value != nil {
+		if slot.sizeAfter(request) > MaxSlotBytes {
+			return Reply{}, fmt.Errorf("%w: slot %d is full", ErrRefused, slot.Number)
+		}
 		if err := s.save(change{Write: &request}); err != nil {
 			return Reply{}, err
 		}
@@ -112,13 +169,22 @@ func (s *Server) save(c change) error {
 }
 
 func (s *Server) apply(c change) {
+	if c.Origin != "" {
+		s.origin = c.Origin
+	}
 	if c.Write != nil {
-		s.slots[SlotOf(c.Write.Key)].Data[c.Write.Key] = *c.Write.Value
+		slot := &s.slots[SlotOf(c.Write.Key)]
+		slot.size = slot.sizeAfter(*c.Write)
+		slot.Data[c.Write.Key] = *c.Write.Value
 	}
 	if c.Slot != nil {
 		slot := *c.Slot
 		slot.Data = map[string]string{}
-		maps.Copy(slot.Data, c.Slot.Data)
+		slot.size = 0
+		for key, value := range c.Slot.Data {
+			slot.Data[key] = value
+			slot.size += entrySize(key, value)
+		}
 		s.slots[slot.Number] = slot
 	}
 	if c.Plan != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 )
@@ -59,6 +60,7 @@ func TestAMoveSurvivesALostAnswerAndARestart(t *testing.T) {
 	}
 	expect("B", nil, Reply{Value: "kettle"})
 	expect("B", new("mug"), Reply{Value: "mug"})
+	must(t, servers["A"].Close())
 	open("A")
 	expect("A", nil, Reply{TryAgain: true})
 	lost = nil
@@ -85,6 +87,98 @@ func TestAClientRemembersARedirectUntilAnError(t *testing.T) {
 	}
 	if asked != "ABBAB" {
 		t.Fatalf("it asked %s", asked)
+	}
+}
+
+func openAlone(t *testing.T, path, name string, founders ...string) (*Server, error) {
+	send := func(context.Context, string, Handover) error { return errors.New("alone") }
+	s, err := Open(path, Config{Name: name, Founders: founders, Send: send})
+	if err == nil {
+		t.Cleanup(func() { s.Close() })
+	}
+	return s, err
+}
+
+func TestARequestThatJSONWouldChangeIsRefused(t *testing.T) {
+	s, err := openAlone(t, filepath.Join(t.TempDir(), "A"), "A", "A")
+	must(t, err)
+	agree := func(context.Context, string, Request) (Reply, error) { return Reply{}, nil }
+	client := Client{Seeds: []string{"A"}, Call: agree}
+	for _, request := range []Request{{"\xff", nil}, {"cart", new("\xff")}} {
+		_, serverErr := s.Do(t.Context(), request)
+		if _, err := client.Do(t.Context(), request); err == nil || serverErr == nil {
+			t.Errorf("for %q the client says %v, and the server %v", request.Key, err, serverErr)
+		}
+	}
+}
+
+func TestASlotStaysSmallEnoughToMove(t *testing.T) {
+	s, err := openAlone(t, filepath.Join(t.TempDir(), "A"), "A", "A")
+	must(t, err)
+	large := strings.Repeat("x", MaxSlotBytes*2/3)
+	// To replace a value takes no more room.
+	for range 2 {
+		_, err := s.Do(t.Context(), Request{"cart", &large})
+		must(t, err)
+	}
+	neighbour := "cart+"
+	for SlotOf(neighbour) != SlotOf("cart") {
+		neighbour += "+"
+	}
+	if _, err := s.Do(t.Context(), Request{neighbour, &large}); !errors.Is(err, ErrRefused) {
+		t.Fatal("the slot has grown beyond its limit")
+	}
+}
+
+func TestAServerWithoutANameGetsNoSlots(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "A")
+	if _, err := openAlone(t, path, "A", "A", ""); err == nil {
+		t.Fatal("it was accepted as a founder")
+	}
+	s, err := openAlone(t, path, "A", "A")
+	must(t, err)
+	if _, err := s.Adopt(t.Context(), Plan{1, []string{"A", ""}}); err == nil {
+		t.Fatal("it was accepted in a plan")
+	}
+}
+
+func TestAFileKeepsItsNameAndItsFounders(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "A")
+	s, err := openAlone(t, path, "A", "A", "B")
+	must(t, err)
+	must(t, s.Close())
+	if _, err := openAlone(t, path, "A", "A", "B", "C"); err == nil {
+		t.Error("other founders were accepted")
+	}
+	if _, err := openAlone(t, path, "B", "A", "B"); err == nil {
+		t.Error("another name was accepted")
+	}
+	_, err = openAlone(t, path, "A", "B", "A")
+	must(t, err)
+}
+
+func TestAClientLeavesACircleOfRedirects(t *testing.T) {
+	calls := 0
+	redirect := func(context.Context, string, Request) (Reply, error) {
+		if calls++; calls > 1000 {
+			t.Fatal("it does not give up")
+		}
+		return Reply{MovedTo: "A"}, nil
+	}
+	client := Client{Seeds: []string{"A"}, Call: redirect}
+	if _, err := client.Do(t.Context(), Request{Key: "cart"}); err == nil {
+		t.Fatal("it reports success")
+	}
+}
+
+func TestNoMoveBeginsAfterTheContextHasEnded(t *testing.T) {
+	s, err := openAlone(t, filepath.Join(t.TempDir(), "A"), "A", "A")
+	must(t, err)
+	s.targets[SlotOf("cart")] = "B"
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := s.Rebalance(ctx, time.Minute); err == nil || s.slots[SlotOf("cart")].IsMoving {
+		t.Fatalf("got %v, and %+v", err, s.slots[SlotOf("cart")])
 	}
 }
 
