@@ -29,6 +29,7 @@ type view struct {
 type store interface {
 	crdt.Updater[shop]
 	State() shop
+	Close() error
 }
 
 func openStore(path, name string) (store, error) {
@@ -43,6 +44,7 @@ func runReplica(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	defer s.Close()
 	for address := range strings.SplitSeq(*replicas, ",") {
 		if address != *listen {
 			go crdt.Follow(ctx, s, peer("http://"+address), *interval)
@@ -96,6 +98,8 @@ type memory struct {
 	mu    sync.Mutex
 	state shop
 }
+
+func (m *memory) Close() error { return nil }
 
 func (m *memory) State() shop {
 	m.mu.Lock()

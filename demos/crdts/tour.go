@@ -22,9 +22,14 @@ func tour(ctx context.Context) error {
 
 	stores := map[string]store{}
 	servers := map[string]*httptest.Server{}
+	stop := func(name string) {
+		servers[name].Close()
+		stores[name].Close()
+		delete(servers, name)
+	}
 	defer func() {
-		for _, server := range servers {
-			server.Close()
+		for name := range servers {
+			stop(name)
 		}
 	}()
 	start := func(name string) (err error) {
@@ -63,7 +68,7 @@ func tour(ctx context.Context) error {
 	merge()
 	show()
 	fmt.Println("n1 restarts, and sells 3 more before they merge again.")
-	servers["n1"].Close()
+	stop("n1")
 	if err := start("n1"); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package crdt
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"math/rand/v2"
 	"os"
@@ -68,6 +69,7 @@ func TestAReplicaKeepsItsIdentityOnlyWithItsState(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		defer r.Close()
 		return r.State()
 	}
 	sell(6)
@@ -100,6 +102,36 @@ func TestFollowOutlastsAPeerThatHangs(t *testing.T) {
 			t.Fatalf("%d pulls gave %v", pulls, r.State())
 		}
 	})
+}
+
+func TestAnItemOfAnyBytesSurvivesJSON(t *testing.T) {
+	items := []string{"", "100% + tax", "mug", "\xfe", "\xff"}
+	var ours, theirs Set
+	for _, item := range items {
+		ours = ours.Add("n1", item)
+	}
+	encoded, err := json.Marshal(ours)
+	if err := errors.Join(err, json.Unmarshal(encoded, &theirs)); err != nil {
+		t.Fatal(err)
+	}
+	if got := ours.Merge(theirs).Remove("\xff").Items(); !slices.Equal(got, items[:4]) {
+		t.Fatalf("got %q", got)
+	}
+}
+
+func TestTwoReplicasCannotShareAFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "state")
+	first, err := Open[Counter](path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open[Counter](path); err == nil {
+		t.Fatal("the file was opened twice")
+	}
+	first.Close()
+	if first.Update(func(id string, c Counter) Counter { return c.Add(id, 1) }) == nil {
+		t.Fatal("it writes without its lock")
+	}
 }
 
 func BenchmarkMergeSetsOf100(b *testing.B) {

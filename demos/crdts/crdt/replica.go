@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -26,6 +27,7 @@ type Replica[T State[T]] struct {
 	path string
 
 	mu      sync.Mutex
+	lock    *os.File // is nil after Close
 	current saved[T]
 	encoded []byte // what the file has
 }
@@ -39,19 +41,41 @@ type saved[T any] struct {
 // Open recovers a replica from its file. Without one, it begins under a new identity.
 // Never start one from a backup or a copy: it would use the numbers of its lost updates again.
 func Open[T State[T]](path string) (*Replica[T], error) {
-	r := &Replica[T]{path: path, current: saved[T]{ID: rand.Text()}}
-	data, err := os.ReadFile(path)
+	// Each change replaces the state's file, so the lock needs another.
+	lock, err := os.Create(path + ".lock")
+	if err != nil {
+		return nil, err
+	}
+	r := &Replica[T]{path: path, lock: lock, current: saved[T]{ID: rand.Text()}}
+	if err := r.load(); err != nil {
+		return nil, errors.Join(fmt.Errorf("load %s: %w", path, err), r.Close())
+	}
+	return r, nil
+}
+
+func (r *Replica[T]) load() error {
+	// Two replicas on one file would share an identity, and a merge would lose the changes of one.
+	if err := syscall.Flock(int(r.lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		return fmt.Errorf("another replica may be using it: %w", err)
+	}
+	data, err := os.ReadFile(r.path)
 	if err == nil {
 		err = json.Unmarshal(data, &r.current)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("load %s: %w", path, err)
+		return err
 	}
 	// The last process may have been killed before its last sync, so this one saves again.
-	if err := r.Update(func(_ string, state T) T { return state }); err != nil {
-		return nil, err
-	}
-	return r, nil
+	return r.Update(func(_ string, state T) T { return state })
+}
+
+// Close frees the file. Updates that come later fail.
+func (r *Replica[T]) Close() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	err := r.lock.Close()
+	r.lock = nil
+	return err
 }
 
 // State returns the current state, which the caller must not change.
@@ -66,6 +90,9 @@ func (r *Replica[T]) State() T {
 func (r *Replica[T]) Update(change func(id string, state T) T) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.lock == nil {
+		return fs.ErrClosed
+	}
 	next := saved[T]{r.current.ID, change(r.current.ID, r.current.State)}
 	encoded, err := json.Marshal(next)
 	if err != nil || bytes.Equal(encoded, r.encoded) {
