@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// A Conn is a *net.UDPConn, or a stand-in for one.
+// A Conn is a *net.UDPConn, or a fake one.
 type Conn interface {
 	ReadFromUDPAddrPort(packet []byte) (int, netip.AddrPort, error)
 	WriteToUDPAddrPort(packet []byte, to netip.AddrPort) (int, error)
@@ -44,7 +44,8 @@ type Member struct {
 
 // New returns a member that the others reach at the address self. It begins alone: see Join.
 func New(conn Conn, self netip.AddrPort, config Config) (*Member, error) {
-	if !self.IsValid() || self.Addr().IsUnspecified() {
+	self = unmap(self)
+	if !self.IsValid() || self.Addr().IsUnspecified() || self.Port() == 0 {
 		return nil, errors.New("a member needs an address at which the others can reach it")
 	}
 	if config.Period <= 0 || config.SuspectFor <= 0 {
@@ -59,7 +60,7 @@ func New(conn Conn, self netip.AddrPort, config Config) (*Member, error) {
 // members never contact the dead, so nothing else reunites the sides of a long partition.
 func (m *Member) Join(seeds ...netip.AddrPort) {
 	for _, seed := range seeds {
-		if seed != m.self {
+		if seed = unmap(seed); seed != m.self {
 			m.send(seed, message{Kind: "sync", Records: m.Members()})
 		}
 	}

@@ -17,6 +17,12 @@ type message struct {
 	Records []Record       `json:",omitzero"`
 }
 
+// unmap turns ::ffff:10.0.0.1 into 10.0.0.1. Resolvers, and sockets for both IPv4 and IPv6, report
+// the first form, and a member must have one name.
+func unmap(address netip.AddrPort) netip.AddrPort {
+	return netip.AddrPortFrom(address.Addr().Unmap(), address.Port())
+}
+
 func (m *Member) send(to netip.AddrPort, msg message) {
 	if msg.Kind == "ping" || msg.Kind == "ack" {
 		m.mu.Lock()
@@ -42,7 +48,7 @@ func (m *Member) receive() error {
 		}
 		var msg message
 		if json.Unmarshal(packet[:length], &msg) == nil {
-			m.handle(from, msg)
+			m.handle(unmap(from), msg)
 		}
 	}
 }

@@ -30,7 +30,9 @@ type conn struct {
 func (c conn) ReadFromUDPAddrPort(data []byte) (int, netip.AddrPort, error) {
 	select {
 	case p := <-c.inboxes[c.self]:
-		return copy(data, p.data), p.from, nil
+		// A socket for both IPv4 and IPv6 reports an IPv4 sender as ::ffff:127.0.0.1.
+		from := netip.AddrPortFrom(netip.AddrFrom16(p.from.Addr().As16()), p.from.Port())
+		return copy(data, p.data), from, nil
 	case <-c.closed:
 		return 0, netip.AddrPort{}, net.ErrClosed
 	}
@@ -53,7 +55,7 @@ func (c conn) Close() error {
 }
 
 func address(number int) netip.AddrPort {
-	return netip.AddrPortFrom(netip.IPv6Loopback(), uint16(number))
+	return netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), uint16(number))
 }
 
 // start runs the members 1 to 3, which all know each other when it returns.
@@ -117,6 +119,19 @@ func TestARefutationWinsInEitherOrder(t *testing.T) {
 			n.expect(t, 1, Record{address(3), 1, Alive})
 		}
 	})
+}
+
+func TestAMemberHasOneNameThatOthersCanReach(t *testing.T) {
+	config := Config{time.Second, time.Second}
+	m, err := New(nil, netip.MustParseAddrPort("[::ffff:127.0.0.1]:1"), config)
+	if err != nil || m.Members()[0].Address != address(1) {
+		t.Errorf("got %+v, %v", m, err)
+	}
+	for _, self := range []string{"127.0.0.1:0", "0.0.0.0:1", "[::ffff:0.0.0.0]:1"} {
+		if _, err := New(nil, netip.MustParseAddrPort(self), config); err == nil {
+			t.Errorf("%s was accepted", self)
+		}
+	}
 }
 
 func BenchmarkRumoursAmong1000(b *testing.B) {
