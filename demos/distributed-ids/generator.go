@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"sync/atomic"
 	"time"
@@ -21,20 +20,24 @@ type answer struct {
 }
 
 func runGenerator(ctx context.Context) error {
-	handler, err := start(ctx, *folder, time.Now)
+	file, err := openMark(*folder)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	handler, err := start(ctx, file, time.Now)
 	if err != nil {
 		return err
 	}
 	return kit.Serve(ctx, *listen, handler)
 }
 
+func openMark(folder string) (*snowflake.File, error) {
+	return snowflake.OpenFile(filepath.Join(folder, fmt.Sprintf("worker-%d.mark", *worker)))
+}
+
 // start does what a new process does.
-func start(ctx context.Context, folder string, now func() time.Time) (http.Handler, error) {
-	if _, err := os.ReadDir(folder); err != nil {
-		return nil, fmt.Errorf("choose another folder with -data: %w", err)
-	}
-	path := filepath.Join(folder, fmt.Sprintf("worker-%d.mark", *worker))
-	var store snowflake.Store = snowflake.File(path)
+func start(ctx context.Context, store snowflake.Store, now func() time.Time) (http.Handler, error) {
 	if *noMark {
 		store = noStore{}
 	}

@@ -19,13 +19,18 @@ func tour(ctx context.Context) error {
 		return err
 	}
 	defer os.RemoveAll(folder)
+	file, err := openMark(folder)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
 	var clock atomic.Int64
 	now := func() time.Time { return time.UnixMilli(snowflake.Epoch + clock.Load()) }
 	seen := map[snowflake.ID]bool{}
 
 	// run starts a generator, asks it for an ID at each of the times, and stops it.
 	run := func(times ...int64) error {
-		handler, err := start(ctx, folder, now)
+		handler, err := start(ctx, file, now)
 		if err != nil {
 			return err
 		}

@@ -54,7 +54,8 @@ func (id ID) String() string {
 type Store interface {
 	// Load returns 0 if no mark has ever been saved.
 	Load(ctx context.Context) (int64, error)
-	// Save returns nil only when the mark is durable.
+	// Save returns nil only when the mark is durable. If a call that has failed can still take
+	// effect later, as in a database, it must never lower the mark.
 	Save(ctx context.Context, mark int64) error
 }
 

@@ -37,6 +37,15 @@ func (m *machine) start(t testing.TB) *Generator {
 	return g
 }
 
+func open(t testing.TB) *File {
+	file, err := OpenFile(filepath.Join(t.TempDir(), "mark"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { file.Close() })
+	return file
+}
+
 func next(t testing.TB, g *Generator) ID {
 	id, err := g.Next(t.Context())
 	if err != nil {
@@ -121,12 +130,12 @@ func TestFieldsThatDoNotFitAreRefused(t *testing.T) {
 }
 
 func TestAFileKeepsItsMarkAndNoticesDamage(t *testing.T) {
-	file := File(filepath.Join(t.TempDir(), "mark"))
+	file := open(t)
 	saveErr := file.Save(t.Context(), 2000)
 	if mark, err := file.Load(t.Context()); mark != 2000 {
 		t.Fatalf("got %d, %v, %v", mark, saveErr, err)
 	}
-	if err := os.Truncate(string(file), 0); err != nil {
+	if err := os.Truncate(file.path, 0); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := file.Load(t.Context()); err == nil {
@@ -134,8 +143,14 @@ func TestAFileKeepsItsMarkAndNoticesDamage(t *testing.T) {
 	}
 }
 
+func TestTwoGeneratorsCannotShareAFile(t *testing.T) {
+	if _, err := OpenFile(open(t).path); err == nil {
+		t.Fatal("the file was opened twice")
+	}
+}
+
 func BenchmarkNext(b *testing.B) {
-	g, err := New(b.Context(), 7, File(filepath.Join(b.TempDir(), "mark")), time.Now)
+	g, err := New(b.Context(), 7, open(b), time.Now)
 	if err != nil {
 		b.Fatal(err)
 	}
