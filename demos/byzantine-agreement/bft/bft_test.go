@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
+	"encoding/json"
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -104,6 +107,30 @@ func TestASilentProposerWastesOnlyItsRound(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestABlockOfAnyBytesSurvivesJSON(t *testing.T) {
+	encoded, err := json.Marshal(from(Message{Round: 1, Step: Precommit, Block: "\xff"}, 1, 2, 3))
+	var arrived []Message
+	if err := errors.Join(err, json.Unmarshal(encoded, &arrived)); err != nil {
+		t.Fatal(err)
+	}
+	v := validator(t, 0, 4)
+	tell(v, arrived)
+	if blocks, _ := v.Ledger(); !slices.Equal(blocks, []string{"\xff"}) {
+		t.Fatalf("got %q", blocks)
+	}
+}
+
+func TestABlockThatCouldStopTheGossipIsNotPassedOn(t *testing.T) {
+	huge := strings.Repeat("x", MaxBlock+1)
+	v := validator(t, 1, 4)
+	v.config.Propose = func(int) string { return huge }
+	v.Receive(from(Message{Round: 1, Step: Prevote, Block: huge}, 2))
+	v.startRound(1)
+	if len(v.all) > 0 {
+		t.Fatalf("it would send %d such messages", len(v.all))
+	}
 }
 
 // BenchmarkHeight is one validator's work for a block. The signatures of its peers count too.

@@ -2,8 +2,13 @@ package bft
 
 import (
 	"crypto/ed25519"
+	"encoding/json"
 	"fmt"
 )
+
+// MaxBlock is the most bytes in a block. Gossip repeats a batch until it arrives, so without a
+// limit one huge vote of a liar would block the links between the honest validators for ever.
+const MaxBlock = 16 << 10
 
 // A Step is a part of a round, and the kind of the message that is sent in it.
 type Step int
@@ -25,6 +30,28 @@ type Message struct {
 	// PolkaRound is the earlier round in which a proposed block has had a polka, or 0.
 	PolkaRound int    `json:"polkaRound,omitempty"`
 	Signature  []byte `json:"signature"`
+}
+
+// encoded has the block as bytes. In a string JSON would replace those that are not UTF-8, and so
+// break the signature.
+type encoded struct {
+	fields
+	Block []byte `json:"block"`
+}
+
+// fields is a Message without its methods, which would otherwise call themselves.
+type fields Message
+
+func (m Message) MarshalJSON() ([]byte, error) {
+	return json.Marshal(encoded{fields(m), []byte(m.Block)})
+}
+
+func (m *Message) UnmarshalJSON(data []byte) error {
+	var e encoded
+	err := json.Unmarshal(data, &e)
+	*m = Message(e.fields)
+	m.Block = string(e.Block)
+	return err
 }
 
 // signed covers every field, so that a vote cannot be reused for another step or round.

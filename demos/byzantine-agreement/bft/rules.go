@@ -2,6 +2,7 @@ package bft
 
 import (
 	"crypto/ed25519"
+	"log/slog"
 	"time"
 )
 
@@ -50,7 +51,12 @@ func (v *Validator) startRound(round int) {
 		// Others may be locked on this block, and would vote for no new one.
 		v.sign(Message{Step: Propose, Block: v.valid.block, PolkaRound: v.valid.round})
 	default:
-		v.sign(Message{Step: Propose, Block: v.config.Propose(len(v.ledger))})
+		block := v.config.Propose(len(v.ledger))
+		if len(block) > MaxBlock {
+			slog.Error("the block is too large to propose", "bytes", len(block))
+			return
+		}
+		v.sign(Message{Step: Propose, Block: block})
 	}
 }
 

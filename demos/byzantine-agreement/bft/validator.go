@@ -19,7 +19,7 @@ type Config struct {
 	Timeout    time.Duration       // for each step of round 1; round 2 has twice as much
 	Pause      time.Duration       // before each height
 
-	Propose func(height int) (block string)
+	Propose func(height int) (block string)     // of 1 to MaxBlock bytes, or its round is wasted
 	IsValid func(height int, block string) bool // must give the same answer everywhere
 
 	// UnsafeRoundDown is a mistake: the quorum is 2n/3, rounded down, and not more than 2n/3.
@@ -87,7 +87,7 @@ func (v *Validator) Ledger() (blocks []string, convicted []int) {
 	return slices.Clone(v.ledger), slices.Sorted(maps.Keys(v.convicted))
 }
 
-// Receive takes messages from anyone, and ignores those that are forged or known.
+// Receive takes messages from anyone, and ignores those that are forged, too large or known.
 func (v *Validator) Receive(messages []Message) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -97,7 +97,7 @@ func (v *Validator) Receive(messages []Message) {
 				known.Block == m.Block && known.PolkaRound == m.PolkaRound
 		}
 		isNew := !slices.ContainsFunc(v.byHeight[m.Height], isSame)
-		if isNew && m.Round > 0 && m.isSignedBy(v.config.Validators) {
+		if isNew && m.Round > 0 && len(m.Block) <= MaxBlock && m.isSignedBy(v.config.Validators) {
 			v.add(m)
 		}
 	}
