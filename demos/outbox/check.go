@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"demos/kit"
@@ -30,6 +31,12 @@ func audit(ctx context.Context) error {
 	}
 	if err != nil {
 		return err
+	}
+	// load has placed its orders in turn, so no number may be missing, and the first must be there.
+	for number := 1; number <= max(len(orders), 1); number++ {
+		id := fmt.Sprint("order-", number)
+		kit.Always("orders-are-stored", slices.Contains(orders, id),
+			"%s must be among the %d orders", id, len(orders))
 	}
 	packed := map[string]int{}
 	for _, order := range parcels {
