@@ -17,8 +17,8 @@ const (
 
 // check makes transfers, and then compares what it was told with the statements of both banks.
 // It needs banks without entries.
-func check(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, giveUp)
+func check(running context.Context) error {
+	ctx, cancel := context.WithTimeout(running, giveUp)
 	defer cancel()
 	client := kit.Client{Timeout: 1200 * time.Millisecond}
 	var told []string
@@ -30,7 +30,7 @@ func check(ctx context.Context) error {
 		told = append(told, outcome)
 		return outcome
 	}
-	for end := time.Now().Add(loadTime); time.Now().Before(end); {
+	for end := time.Now().Add(loadTime); time.Now().Before(end) && ctx.Err() == nil; {
 		// bank2 refuses each fourth transfer, after bank1 has prepared it.
 		if send([]int{3, -2, 1, -500}[len(told)%4]) != committed {
 			kit.Sleep(ctx, 150*time.Millisecond)
@@ -40,6 +40,9 @@ func check(ctx context.Context) error {
 	// All transfers lock the same two rows, so this one commits only when none is left in doubt.
 	kit.Sleep(ctx, quietTime)
 	for send(1) != committed && kit.Sleep(ctx, 300*time.Millisecond) {
+	}
+	if running.Err() != nil {
+		return running.Err()
 	}
 	kit.Always("nothing-stays-locked", ctx.Err() == nil, "the last try is %s", idOf(len(told)-1))
 	// If a bank has missed that last commit, the recovery needs another round.

@@ -50,6 +50,9 @@ type Config struct {
 // A Coordinator runs transactions. Several may share one log.
 type Coordinator struct {
 	config Config
+	// slots limits the calls of Do, each of which uses one connection at a time. Otherwise those
+	// that wait for a prepared transaction's lock could take the connection that it needs to end.
+	slots chan struct{}
 }
 
 // New checks the configuration.
@@ -57,12 +60,17 @@ func New(config Config) (*Coordinator, error) {
 	if config.Log == nil || config.Timeout <= 0 || !validName.MatchString(config.Name) {
 		return nil, fmt.Errorf("twophase: it needs a Log, a Timeout and a Name like %v", validName)
 	}
+	connections := config.Log.Stat().MaxConns()
 	for name, db := range config.Participants {
 		if db == nil || !validName.MatchString(name) {
 			return nil, fmt.Errorf("twophase: %q needs a pool and a name like %v", name, validName)
 		}
+		connections = min(connections, db.Stat().MaxConns())
 	}
-	return &Coordinator{config}, nil
+	if connections < 2 {
+		return nil, errors.New("twophase: each pool needs a connection for Do and one for Recover")
+	}
+	return &Coordinator{config, make(chan struct{}, connections-1)}, nil
 }
 
 // Work has a function for each participant that takes part. An error is a vote for abort.
@@ -74,6 +82,12 @@ func (c *Coordinator) Do(ctx context.Context, work Work) error {
 	id := rand.Text()
 	voting, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
+	select {
+	case c.slots <- struct{}{}:
+		defer func() { <-c.slots }()
+	case <-voting.Done():
+		return fmt.Errorf("wait for other transactions: %w", voting.Err())
+	}
 	asked, err := c.prepare(voting, id, work)
 
 	// The participants hold locks now, so go on even if the caller has gone.

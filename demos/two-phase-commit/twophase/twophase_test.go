@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -112,6 +113,27 @@ func TestACommitIsKeptWhileAParticipantIsDown(t *testing.T) {
 	}
 	c.config.Participants["a"] = c.config.Log
 	expect(t, c, "2 effects, 0 prepared, 0 rows")
+}
+
+func TestWaitersForALockLeaveItsHolderAConnection(t *testing.T) {
+	c := open(t)
+	locks := func(ctx context.Context, tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, "LOCK effects"); err != nil {
+			return err
+		}
+		return insert(ctx, tx)
+	}
+	count := 3 * c.config.Log.Stat().MaxConns()
+	var calls sync.WaitGroup
+	for range count {
+		calls.Go(func() {
+			if err := c.Do(t.Context(), Work{"a": locks}); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	calls.Wait()
+	expect(t, c, fmt.Sprint(count, " effects, 0 prepared, 0 rows"))
 }
 
 func BenchmarkTwoParticipants(b *testing.B) {
