@@ -30,13 +30,16 @@ func check(ctx context.Context) error {
 		return outcome
 	}
 	goesOn := func() bool { return time.Now().Before(end) && kit.Sleep(ctx, 300*time.Millisecond) }
-	for stop := time.Now().Add(loadTime); time.Now().Before(stop); {
+	for stop := time.Now().Add(loadTime); time.Now().Before(stop) && ctx.Err() == nil; {
 		// bank1 refuses each fourth transfer, while bank2 reserves it.
 		send([]int{3, -2, 1, 500}[len(told)%4])
 		kit.Sleep(ctx, 150*time.Millisecond)
 	}
 	kit.Sleep(ctx, quietTime)
 	for send(1) != confirmed && goesOn() {
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
 	last := len(told) - 1
 	kit.Always("transfers-work-again", told[last] == confirmed, "%s is %s", idOf(last), told[last])

@@ -12,7 +12,7 @@ import (
 // BarrierTable is what a participant's database needs. Delete a row only when no call of its
 // branch can still arrive.
 const BarrierTable = `CREATE TABLE tcc_barrier (
-	branch  text        PRIMARY KEY,
+	branch  text        PRIMARY KEY CHECK (branch <> ''),
 	state   text        NOT NULL CHECK (state IN ('reserved', 'confirmed', 'cancelled')),
 	created timestamptz NOT NULL DEFAULT now()
 );`

@@ -154,6 +154,13 @@ func TestASlowApplicationCannotConfirmWhatIsCancelled(t *testing.T) {
 	w.expectCalls(t, "cancel a, cancel b, try a, try b")
 }
 
+// Otherwise all branches whose ID got lost would count as one, and only the first would reserve.
+func TestABranchNeedsAnID(t *testing.T) {
+	if (tcc.Barrier{DB: open(t)}).Try(t.Context(), func(pgx.Tx) error { return nil }) == nil {
+		t.Error("a try without an ID has succeeded")
+	}
+}
+
 func BenchmarkTryAndConfirm(b *testing.B) {
 	db := open(b)
 	nothing := func(pgx.Tx) error { return nil }
