@@ -27,7 +27,7 @@ type entry struct {
 	Change int    `json:"change"`
 }
 
-// services stands for the bank, the warehouse and the courier. Each step takes something from a
+// services fakes the bank, the warehouse and the courier. Each step takes something from a
 // supply in a transaction of its own, so they could as well have a database each.
 type services struct {
 	db *pgxpool.Pool

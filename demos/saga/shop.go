@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -84,7 +85,11 @@ func (s shop) routes() http.Handler {
 // place answers with the status of the order. One that has not ended is left to the worker.
 func (s shop) place(r *http.Request) (any, error) {
 	placed := order{ID: r.PathValue("id"), Day: r.FormValue("day")}
-	if err := s.sagas.Start(r.Context(), placed.ID, placed); err != nil {
+	err := s.sagas.Start(r.Context(), placed.ID, placed)
+	if errors.Is(err, saga.ErrIDReused) {
+		return nil, kit.Status(http.StatusConflict, "%s is an order for another day", placed.ID)
+	}
+	if err != nil {
 		return nil, err
 	}
 	status, err := s.sagas.Resume(r.Context(), placed.ID)

@@ -12,8 +12,8 @@ import (
 // BarrierTable is what a participant's database needs. Delete a row only when no call of its
 // saga can still arrive.
 const BarrierTable = `CREATE TABLE saga_barrier (
-	saga    text,
-	step    text,
+	saga    text        CHECK (saga <> ''),
+	step    text        CHECK (step <> ''),
 	state   text        NOT NULL CHECK (state IN ('done', 'refused', 'undone')),
 	created timestamptz NOT NULL DEFAULT now(),
 	PRIMARY KEY (saga, step)

@@ -14,7 +14,7 @@ import (
 
 // Table is what the orchestrator's database needs.
 const Table = `CREATE TABLE sagas (
-	id      text        PRIMARY KEY,
+	id      text        PRIMARY KEY CHECK (id <> ''),
 	input   jsonb       NOT NULL,
 	status  text        NOT NULL DEFAULT 'running',
 	step    int         NOT NULL DEFAULT 0,
@@ -25,8 +25,11 @@ CREATE INDEX ON sagas (claimed) WHERE status IN ('running', 'undoing');`
 
 const batchSize = 10
 
-// Start saves a new saga, which will then end even if the caller crashes. If the id is known
-// already, Start changes nothing, so a request that starts a saga can be repeated.
+// ErrIDReused says that a saga with this id has been started with another input.
+var ErrIDReused = errors.New("the id belongs to another saga")
+
+// Start saves a new saga, which will then end even if the caller crashes. With the same id and
+// input it changes nothing, so a request that starts a saga can be repeated.
 func (o *Orchestrator) Start(ctx context.Context, id string, input any) error {
 	encoded, err := json.Marshal(input)
 	if err != nil {
@@ -34,8 +37,13 @@ func (o *Orchestrator) Start(ctx context.Context, id string, input any) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
 	defer cancel()
-	_, err = o.db.Exec(ctx, `INSERT INTO sagas (id, input, started) VALUES ($1, $2, $3)
-		ON CONFLICT DO NOTHING`, id, encoded, time.Now())
+	// The update changes nothing, but counts as a row if the input is the same.
+	tag, err := o.db.Exec(ctx, `INSERT INTO sagas (id, input, started) VALUES ($1, $2, $3)
+		ON CONFLICT (id) DO UPDATE SET input = sagas.input WHERE sagas.input = excluded.input`,
+		id, encoded, time.Now())
+	if err == nil && tag.RowsAffected() == 0 {
+		err = ErrIDReused
+	}
 	if err != nil {
 		return fmt.Errorf("start saga %s: %w", id, err)
 	}

@@ -70,6 +70,10 @@ func New(db *pgxpool.Pool, config Config) (*Orchestrator, error) {
 	if pivot < 0 {
 		pivot = len(config.Steps)
 	}
+	if slices.ContainsFunc(config.Steps[pivot:], func(step Step) bool { return step.Undo != nil }) {
+		return nil, fmt.Errorf("saga: %q has no Undo, so a later Undo would never be called",
+			config.Steps[pivot].Name)
+	}
 	return &Orchestrator{db, config, pivot}, nil
 }
 

@@ -132,7 +132,7 @@ func TestTheBarrierAbsorbsRepeatedEmptyAndLateCalls(t *testing.T) {
 	var effects atomic.Int32
 	effect := func(pgx.Tx) error { effects.Add(1); return nil }
 
-	repeated := saga.Barrier{DB: db, Saga: "repeated"}
+	repeated := saga.Barrier{DB: db, Saga: "repeated", Step: "T1"}
 	expect(t, repeated.Do(ctx, func(pgx.Tx) error { return errTimeout }), errTimeout)
 	for _, call := range []func(context.Context, func(pgx.Tx) error) error{
 		repeated.Do, repeated.Undo,
@@ -151,16 +151,41 @@ func TestTheBarrierAbsorbsRepeatedEmptyAndLateCalls(t *testing.T) {
 		}
 	}
 
-	late := saga.Barrier{DB: db, Saga: "late"}
+	late := saga.Barrier{DB: db, Saga: "late", Step: "T1"}
 	expect(t, late.Undo(ctx, effect), nil)
 	expect(t, late.Do(ctx, effect), saga.ErrRefused)
 
-	refused := saga.Barrier{DB: db, Saga: "refused"}
+	refused := saga.Barrier{DB: db, Saga: "refused", Step: "T1"}
 	expect(t, refused.Do(ctx, func(pgx.Tx) error { return saga.ErrRefused }), saga.ErrRefused)
 	expect(t, refused.Do(ctx, effect), saga.ErrRefused)
 	expect(t, refused.Undo(ctx, effect), nil)
 	if effects.Load() != 0 {
 		t.Fatal("an empty, late or refused call had an effect")
+	}
+}
+
+func TestAnIDBelongsToOneSaga(t *testing.T) {
+	db := open(t)
+	o := orchestrator(t, db, 0, nil)
+	expect(t, o.Start(t.Context(), "a", "monday"), nil)
+	expect(t, o.Start(t.Context(), "a", "sunday"), saga.ErrIDReused)
+	expect(t, o.Start(t.Context(), "a", "monday"), nil)
+	if o.Start(t.Context(), "", "monday") == nil {
+		t.Error("a saga without an ID has started")
+	}
+	for _, b := range []saga.Barrier{{DB: db, Saga: "a"}, {DB: db, Step: "T1"}} {
+		if b.Do(t.Context(), func(pgx.Tx) error { return nil }) == nil {
+			t.Errorf("step %q of saga %q was done", b.Step, b.Saga)
+		}
+	}
+}
+
+func TestAnUndoAfterThePivotIsRefused(t *testing.T) {
+	action := func(context.Context, string, json.RawMessage) error { return nil }
+	steps := []saga.Step{{Do: action}, {Do: action, Undo: action}}
+	config := saga.Config{Steps: steps, Timeout: time.Second, Retry: time.Second}
+	if _, err := saga.New(nil, config); err == nil {
+		t.Error("the steps were accepted")
 	}
 }
 
