@@ -38,7 +38,12 @@ func Handler(db *pgxpool.Pool, caller func(*http.Request) string, work Work) htt
 		content := fmt.Appendf(nil, "%s %s\n%s", r.Method, r.URL.RequestURI(), body)
 		request := Request{Caller: caller(r), Key: key, Content: content}
 		response, err := Do(r.Context(), db, request, func(tx pgx.Tx) (Response, error) {
-			return work(r, body, tx)
+			response, err := work(r, body, tx)
+			if err == nil && (response.Status < 200 || response.Status > 599) {
+				// Once that was stored, no retry could ever be answered.
+				err = fmt.Errorf("%d is not a final status of HTTP", response.Status)
+			}
+			return response, err
 		})
 		switch {
 		case errors.Is(err, ErrKeyReused):

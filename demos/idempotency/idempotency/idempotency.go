@@ -18,7 +18,7 @@ import (
 // Table must be in the same database as the effects.
 const Table = `CREATE TABLE requests (
 	caller  text,
-	key     text,
+	key     text        CHECK (key <> ''),
 	hash    bytea       NOT NULL,
 	status  int,
 	body    bytea,
@@ -33,7 +33,7 @@ var ErrKeyReused = errors.New("the key belongs to another request")
 // A Request is one attempt.
 type Request struct {
 	Caller  string // keeps one customer from receiving the response of another
-	Key     string
+	Key     string // must not be empty, or all requests without a key would count as one
 	Content []byte // all that makes the request what it is, such as its path and its body
 }
 
@@ -92,6 +92,9 @@ func stored(ctx context.Context, tx pgx.Tx, r Request, hash []byte) (Response, e
 // Expire deletes the keys that are older than the retention. A copy that comes later counts as a
 // new request, so the retention must be longer than any client goes on retrying.
 func Expire(ctx context.Context, db *pgxpool.Pool, retention time.Duration) error {
+	if retention <= 0 {
+		return fmt.Errorf("a retention of %v would delete all keys", retention)
+	}
 	_, err := db.Exec(ctx, "DELETE FROM requests WHERE created < now() - $1::interval", retention)
 	if err != nil {
 		return fmt.Errorf("expire keys: %w", err)

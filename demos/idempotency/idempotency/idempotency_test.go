@@ -17,7 +17,8 @@ import (
 	"demos/kit/postgres"
 )
 
-// A counter answers with the number of its effects. The body "fail" fails after the effect.
+// A counter answers with the number of its effects. The body "fail" fails after the effect, and
+// "no status" forgets the status.
 type counter struct {
 	db *pgxpool.Pool
 }
@@ -36,8 +37,11 @@ func count(r *http.Request, body []byte, tx pgx.Tx) (idempotency.Response, error
 	var effects int
 	const update = "UPDATE effects SET count = count + 1 RETURNING count"
 	err := tx.QueryRow(r.Context(), update).Scan(&effects)
-	if string(body) == "fail" {
+	switch string(body) {
+	case "fail":
 		err = errors.New("broken")
+	case "no status":
+		return idempotency.Response{}, err
 	}
 	return idempotency.Response{Status: http.StatusCreated, Body: fmt.Append(nil, effects)}, err
 }
@@ -77,6 +81,7 @@ func TestAKeyBelongsToOneRequestOfOneCaller(t *testing.T) {
 func TestAFailureLeavesNeitherKeyNorEffect(t *testing.T) {
 	c := open(t)
 	c.expect(t, "c1", "k1", "/", "fail", "503")
+	c.expect(t, "c1", "k1", "/", "no status", "503")
 	for _, key := range []string{"", "\xff", strings.Repeat("k", 256)} {
 		c.expect(t, "c1", key, "/", "a", "400")
 	}
@@ -86,12 +91,22 @@ func TestAFailureLeavesNeitherKeyNorEffect(t *testing.T) {
 func TestOnlyOldKeysExpire(t *testing.T) {
 	c := open(t)
 	c.expect(t, "c1", "k1", "/", "a", "201 1")
+	if idempotency.Expire(t.Context(), c.db, 0) == nil {
+		t.Error("a retention of 0 was accepted")
+	}
 	// The first round deletes the key, and the second keeps the new one.
-	for _, retention := range []time.Duration{0, time.Hour} {
+	for _, retention := range []time.Duration{time.Microsecond, time.Hour} {
 		if err := idempotency.Expire(t.Context(), c.db, retention); err != nil {
 			t.Fatal(err)
 		}
 		c.expect(t, "c1", "k1", "/", "a", "201 2")
+	}
+}
+
+func TestDoNeedsAKey(t *testing.T) {
+	work := func(pgx.Tx) (idempotency.Response, error) { return idempotency.Response{}, nil }
+	if _, err := idempotency.Do(t.Context(), open(t).db, idempotency.Request{}, work); err == nil {
+		t.Error("a request without a key was carried out")
 	}
 }
 
