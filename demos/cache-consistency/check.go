@@ -13,7 +13,7 @@ import (
 	"demos/kit"
 )
 
-const products = 6
+const products = 12
 
 // check tests the first promise: a read returns nothing older than a write that was confirmed
 // before the read began. It has one writer, and a reader at each instance.
@@ -42,7 +42,10 @@ func check(ctx context.Context) error {
 	}
 
 	for dollars := 10; kit.Sleep(ctx, rand.N(100*time.Millisecond)); dollars++ {
-		product := current.Load()
+		// Each write takes the next product. At first that has no copy, so the readers miss while
+		// it changes. And no further write hides an old copy from the audit by deleting it.
+		product := (current.Load() + 1) % products
+		current.Store(product)
 		app := urls[rand.N(len(urls))]
 		var got price
 		request := fmt.Sprintf("%s?dollars=%d", url(app, "prices", product), dollars)
@@ -50,8 +53,6 @@ func check(ctx context.Context) error {
 			confirmed[product].Store(int64(got.Version))
 			continue
 		}
-		// A further write would repair a lost delete, and so hide it from the audit.
-		current.Store((product + 1) % products)
 		if client.Call(ctx, "GET", url(urls[0], "checkout", product), nil, &got) == nil {
 			kit.Sometimes("a-failed-write-has-committed", got.Dollars == dollars)
 		}

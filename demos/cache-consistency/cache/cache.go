@@ -53,19 +53,29 @@ func New(db *pgxpool.Pool, client redis.Cmdable, ttl, leaseTTL time.Duration) (*
 // an older snapshot could return an old value to the holder of a new lease.
 type Loader func(ctx context.Context) (string, error)
 
+// getOrLease returns the entry, and makes that a lease if there is none. A client may send a
+// command twice, and the late copy must not bring back a lease that a write has erased. So the
+// lease ends with the time at which Redis has granted it.
+var getOrLease = redis.NewScript(`
+	local entry = redis.call('GET', KEYS[1])
+	if entry then return entry end
+	local lease = ARGV[1] .. table.concat(redis.call('TIME'), '.')
+	redis.call('SET', KEYS[1], lease, 'PX', ARGV[2])
+	return lease`)
+
 // Get returns the copy under the key, or else loads it. If Redis fails, so does Get, which
 // spares the database.
 func (c *Cache) Get(ctx context.Context, key string, load Loader) (string, error) {
-	lease := leasePrefix + rand.Text()
-	ifEmpty := redis.SetArgs{Mode: "NX", Get: true, TTL: c.leaseTTL}
+	mine := leasePrefix + rand.Text()
 	for range maxAttempts {
-		// One command returns the entry, or takes the lease if there is none.
-		entry, err := c.redis.SetArgs(ctx, key, lease, ifEmpty).Result()
-		if errors.Is(err, redis.Nil) {
-			return c.fill(ctx, key, lease, load)
-		}
+		// One script returns the entry, or takes the lease if there is none.
+		reply := getOrLease.Run(ctx, c.redis, []string{key}, mine, c.leaseTTL.Milliseconds())
+		entry, err := reply.Text()
 		if err != nil {
 			return "", fmt.Errorf("get %s: %w", key, err)
+		}
+		if strings.HasPrefix(entry, mine) {
+			return c.fill(ctx, key, entry, load)
 		}
 		if value, isValue := strings.CutPrefix(entry, valuePrefix); isValue {
 			return value, nil

@@ -68,6 +68,18 @@ func TestTheValueOfASlowReaderIsRejected(t *testing.T) {
 	expect(t, c, key, "$12", "$12")
 }
 
+func TestALateCopyOfACommandBringsNoLeaseBack(t *testing.T) {
+	c, key := open(t)
+	_, err := c.Get(t.Context(), key, func(ctx context.Context) (string, error) {
+		// The reader has sent the prefix and its random text, and Redis has added the rest.
+		sent := c.redis.Get(ctx, key).Val()[:len(leasePrefix+rand.Text())]
+		must(t, c.Write(ctx, key, noChange))
+		return "$10", getOrLease.Run(ctx, c.redis, []string{key}, sent, 60_000).Err()
+	})
+	must(t, err)
+	expect(t, c, key, "$12", "$12")
+}
+
 func TestADeadReadersLeaseBlocksOnlyTheStoring(t *testing.T) {
 	c, key := open(t)
 	must(t, c.redis.Set(t.Context(), key, leasePrefix+"dead", time.Minute).Err())
