@@ -16,18 +16,20 @@ func check(ctx context.Context) error {
 	var users sync.WaitGroup
 	users.Go(func() {
 		ann := &browser{shop: *shopURL, timeout: patience}
-		saved := 0
+		var saved address
 		for number := 1; kit.Sleep(ctx, 150*time.Millisecond); number++ {
-			if got, err := ann.save(ctx, fmt.Sprint("city-", number)); err == nil {
-				saved = got.Version
+			city := fmt.Sprint("city-", number)
+			if got, err := ann.save(ctx, city); err == nil {
+				saved = address{City: city, Version: got.Version}
 			}
 			got, err := ann.show(ctx)
 			if err != nil {
 				continue
 			}
-			kit.Always("read-your-writes", got.Version >= saved,
-				"Ann has saved version %d, and the %s shows %d", saved, got.Server, got.Version)
-			kit.Sometimes("the-primary-stands-in", got.Server == "primary")
+			kit.Always("read-your-writes", includes(got, saved.City, saved.Version),
+				"Ann has saved %s as version %d, and the %s shows %s as version %d",
+				saved.City, saved.Version, got.Server, got.City, got.Version)
+			kit.Sometimes("a-read-falls-back-to-the-primary", got.Server == "primary")
 		}
 	})
 	users.Go(func() {
@@ -48,6 +50,11 @@ func check(ctx context.Context) error {
 	return nil
 }
 
+// includes accepts a later version too, since a write that seemed to fail may have committed.
+func includes(got address, city string, version int) bool {
+	return got.Version > version || got.Version == version && got.City == city
+}
+
 // audit fails a shop that plays safe by always reading from the primary.
 func audit(ctx context.Context) error {
 	ann := &browser{shop: *shopURL, timeout: patience}
@@ -61,7 +68,11 @@ func audit(ctx context.Context) error {
 			break
 		}
 	}
-	kit.Always("the-replica-serves-again", got.Server == "replica" && got.Version >= saved.Version,
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	isServed := got.Server == "replica" && includes(got, "York", saved.Version)
+	kit.Always("the-replica-serves-again", isServed,
 		"Ann has saved version %d, and then got %+v, with the error %v", saved.Version, got, err)
 	return nil
 }

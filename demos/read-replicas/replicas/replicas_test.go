@@ -83,7 +83,7 @@ func TestOnlySessionsThatAreAheadOfTheReplicaUseThePrimary(t *testing.T) {
 	}
 }
 
-func TestThePrimaryStandsInForAReplicaThatFails(t *testing.T) {
+func TestAReadFallsBackToThePrimaryIfTheReplicaFails(t *testing.T) {
 	r := open(t)
 	r.replicas[0].Close()
 	if got := read(t, r, 0); got.notes != 1 || got.onReplica {
