@@ -38,7 +38,9 @@ func check(ctx context.Context) error {
 					"%v and then %s have both raised the points to %d", other, worker, total)
 				isDone = time.Now().After(faultsEnd)
 			}
-			kit.Always("every-worker-gets-a-turn", isDone, "%s adds nothing any more", worker)
+			if ctx.Err() == nil {
+				kit.Always("every-worker-gets-a-turn", isDone, "%s adds nothing any more", worker)
+			}
 		})
 	}
 	customers.Wait()

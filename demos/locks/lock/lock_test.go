@@ -120,6 +120,24 @@ func TestAReadShutsOutEarlierHoldersAlsoAfterARestart(t *testing.T) {
 	must(t, store.Write(2, 8))
 }
 
+func TestOnlyAWriteThatSucceedsChangesTheValue(t *testing.T) {
+	store, err := OpenStore[[]string](filepath.Join(t.TempDir(), "names"))
+	must(t, err)
+	written := []string{"Ann"}
+	must(t, store.Write(1, written))
+	read, err := store.Read(1)
+	must(t, err)
+	written[0] = "written"
+	read[0] = "read"
+	store.Peek()[0] = "peeked"
+	if store.Write(1, []string{"\xff"}) == nil {
+		t.Error("text that JSON cannot keep was accepted")
+	}
+	if got := store.Peek()[0]; got != "Ann" {
+		t.Errorf("the value is %q", got)
+	}
+}
+
 func BenchmarkTurn(b *testing.B) {
 	l, _ := open(b)
 	for b.Loop() {

@@ -1,6 +1,7 @@
 package lock
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,29 +16,34 @@ var ErrFenced = errors.New("a later holder has been here")
 
 // A Store keeps one value in a file, and shuts out all holders before the latest that it has seen.
 // It needs no clock, and never asks Redis. Only one process may use the file.
+//
+// It keeps the value as JSON and hands out copies, so a holder can change it only with Write.
 type Store[T any] struct {
 	mu    sync.Mutex
 	path  string
-	state fenced[T]
+	state fenced
 }
 
-type fenced[T any] struct {
-	Fence int64 `json:"fence"` // the largest token so far
-	Value T     `json:"value"`
+type fenced struct {
+	Fence int64           `json:"fence"` // the largest token so far
+	Value json.RawMessage `json:"value"`
 }
 
 // OpenStore reads the file, or makes it with the zero value.
 func OpenStore[T any](path string) (*Store[T], error) {
-	s := &Store[T]{path: path}
+	s := &Store[T]{path: path, state: fenced{0, []byte("null")}}
 	content, err := os.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(content, &s.state)
+	} else if errors.Is(err, fs.ErrNotExist) {
+		// Only a new file is written here: a server that is started twice must not undo a write.
+		err = save(path, s.state)
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read %s: %w", path, err)
+	if err == nil {
+		_, err = decode[T](s.state.Value)
 	}
-	if err := s.admit(s.state); err != nil {
-		return nil, err
+	if err != nil {
+		return nil, fmt.Errorf("open %s: %w", path, err)
 	}
 	return s, nil
 }
@@ -47,22 +53,26 @@ func OpenStore[T any](path string) (*Store[T], error) {
 func (s *Store[T]) Read(token int64) (T, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.admit(fenced[T]{token, s.state.Value}); err != nil {
+	if err := s.admit(fenced{token, s.state.Value}); err != nil {
 		var none T
 		return none, err
 	}
-	return s.state.Value, nil
+	return decode[T](s.state.Value)
 }
 
 // Write checks the token and sets the value in one step.
 func (s *Store[T]) Write(token int64, value T) error {
+	encoded, err := encode(value)
+	if err != nil {
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.admit(fenced[T]{token, value})
+	return s.admit(fenced{token, encoded})
 }
 
 // admit accepts an equal token, because a holder sends several requests in its turn.
-func (s *Store[T]) admit(next fenced[T]) error {
+func (s *Store[T]) admit(next fenced) error {
 	if next.Fence < s.state.Fence {
 		return fmt.Errorf("%w: token %d is older than %d", ErrFenced, next.Fence, s.state.Fence)
 	}
@@ -78,7 +88,30 @@ func (s *Store[T]) admit(next fenced[T]) error {
 func (s *Store[T]) Peek() T {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.state.Value
+	// OpenStore and Write have decoded these bytes before.
+	value, _ := decode[T](s.state.Value)
+	return value
+}
+
+// encode refuses a value that would come back changed, such as text that is not UTF-8.
+func encode[T any](value T) ([]byte, error) {
+	encoded, err := json.Marshal(value)
+	if err != nil {
+		return nil, err
+	}
+	decoded, err := decode[T](encoded)
+	if err != nil {
+		return nil, err
+	}
+	if again, err := json.Marshal(decoded); err != nil || !bytes.Equal(again, encoded) {
+		return nil, errors.New("the value would come back changed from JSON")
+	}
+	return encoded, nil
+}
+
+func decode[T any](encoded []byte) (value T, err error) {
+	err = json.Unmarshal(encoded, &value)
+	return value, err
 }
 
 // save replaces the file, so that a power failure leaves either the old or the new one.
