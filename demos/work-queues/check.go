@@ -33,6 +33,9 @@ func check(ctx context.Context) error {
 			accepted[id] = address
 		}
 	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
 	kit.Always("jobs-are-accepted", len(accepted) > 0, "%d were accepted", len(accepted))
 
 	var seen outcome

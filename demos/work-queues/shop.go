@@ -23,7 +23,7 @@ var settings = queue.Config{
 type shop struct {
 	redis  *redis.Client
 	queue  *queue.Queue
-	labels string // the key of a hash that stands for the warehouse's database
+	labels string // the key of a hash that fakes the warehouse's database
 }
 
 type label struct {
@@ -51,7 +51,11 @@ func runShop(ctx context.Context) error {
 	defer s.redis.Close()
 	mux := http.NewServeMux()
 	mux.Handle("PUT /shipments/{id}", kit.Handler(func(r *http.Request) (any, error) {
-		return "queued", s.queue.Send(r.Context(), r.PathValue("id"), r.FormValue("address"))
+		err := s.queue.Send(r.Context(), r.PathValue("id"), r.FormValue("address"))
+		if errors.Is(err, queue.ErrIDInUse) {
+			return nil, kit.Status(http.StatusConflict, "%v", err)
+		}
+		return "queued", err
 	}))
 	mux.Handle("GET /labels", kit.Handler(func(r *http.Request) (any, error) {
 		stored, err := s.redis.HGetAll(r.Context(), s.labels).Result()

@@ -27,7 +27,7 @@ func tour(ctx context.Context) error {
 	defer s.redis.Close()
 	prefix := "{" + config.Name + "}:"
 	defer s.redis.Del(context.WithoutCancel(ctx),
-		prefix+"due", prefix+"bodies", prefix+"deliveries", prefix+"dead")
+		prefix+"due", prefix+"bodies", prefix+"deliveries", prefix+"dead", prefix+"tags")
 
 	report := func(_ context.Context, m queue.Message) error {
 		if m.Body == "" {

@@ -7,6 +7,7 @@ package queue
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"time"
@@ -16,6 +17,9 @@ import (
 
 // ErrEmpty means that no message is visible at the moment.
 var ErrEmpty = errors.New("no message is visible")
+
+// ErrIDInUse means that a message with the same ID and another body is in the queue, or dead.
+var ErrIDInUse = errors.New("the ID belongs to another message")
 
 // Config has the settings of a queue. All of its workers should use the same.
 type Config struct {
@@ -29,7 +33,8 @@ type Config struct {
 type Message struct {
 	ID       string
 	Body     string
-	Delivery int // counts from 1
+	Delivery int    // counts from 1
+	tag      string // tells this job from a later one with the same ID
 }
 
 // A Queue is safe for concurrent use.
@@ -48,17 +53,26 @@ func New(client redis.Cmdable, config Config) (*Queue, error) {
 		return nil, errors.New("the visibility timeout and the retry delay must be at least 1ms")
 	}
 	// The braces keep all keys on one node of a Redis Cluster.
-	prefix := "{" + config.Name + "}:"
-	keys := []string{prefix + "due", prefix + "bodies", prefix + "deliveries", prefix + "dead"}
+	var keys []string
+	for _, key := range []string{"due", "bodies", "deliveries", "dead", "tags"} {
+		keys = append(keys, "{"+config.Name+"}:"+key)
+	}
 	return &Queue{client, config, keys}, nil
 }
+
+// When Redis is above maxmemory, it refuses the scripts that fill the queue. The others must go
+// on, or the workers could never make room.
+const (
+	fills  = "#!lua"
+	drains = "#!lua flags=allow-oom"
+)
 
 // script names the keys, and reads the clock of Redis, since those of the workers may differ.
 // `due` is a sorted set of IDs, by the millisecond at which each becomes visible. The other keys
 // are hashes by ID.
-func script(body string) *redis.Script {
-	return redis.NewScript(`
-	local due, bodies, deliveries, dead = unpack(KEYS)
+func script(header, body string) *redis.Script {
+	return redis.NewScript(header + `
+	local due, bodies, deliveries, dead, tags = unpack(KEYS)
 	local time = redis.call('TIME')
 	local now = time[1] * 1000 + math.floor(time[2] / 1000)
 	local function remove(id)
@@ -68,21 +82,30 @@ func script(body string) *redis.Script {
 	end` + body)
 }
 
-var send = script(`
-	if redis.call('HEXISTS', dead, ARGV[1]) == 1 then return 0 end
-	redis.call('HSETNX', bodies, ARGV[1], ARGV[2])
-	return redis.call('ZADD', due, 'NX', now, ARGV[1])`)
+var send = script(fills, `
+	local known = redis.call('HGET', bodies, ARGV[1]) or redis.call('HGET', dead, ARGV[1])
+	if known then return known == ARGV[2] and 1 or 0 end
+	redis.call('HSET', bodies, ARGV[1], ARGV[2])
+	redis.call('HSET', tags, ARGV[1], ARGV[3])
+	return redis.call('ZADD', due, now, ARGV[1])`)
 
-// Send adds a message, unless one with this ID is in the queue or a dead letter. After an error,
-// send it again with the same ID.
+// Send adds a message, unless the same is in the queue or a dead letter. After an error other than
+// ErrIDInUse, send it again with the same ID.
 func (q *Queue) Send(ctx context.Context, id, body string) error {
-	if err := send.Run(ctx, q.redis, q.keys, id, body).Err(); err != nil {
+	if id == "" {
+		return errors.New("a message needs an ID")
+	}
+	isStored, err := send.Run(ctx, q.redis, q.keys, id, body, rand.Text()).Bool()
+	if err == nil && !isStored {
+		err = ErrIDInUse
+	}
+	if err != nil {
 		return fmt.Errorf("send %s: %w", id, err)
 	}
 	return nil
 }
 
-var receive = script(`
+var receive = script(drains, `
 	local timeout, limit = tonumber(ARGV[1]), tonumber(ARGV[2])
 	for _, id in ipairs(redis.call('ZRANGEBYSCORE', due, '-inf', now, 'LIMIT', 0, 16)) do
 		local body = redis.call('HGET', bodies, id)
@@ -90,14 +113,15 @@ var receive = script(`
 		local delivery = redis.call('HINCRBY', deliveries, id, 1)
 		if delivery <= limit then
 			redis.call('ZADD', due, now + timeout, id)
-			return {id, body, delivery}
+			return {id, body, delivery, redis.call('HGET', tags, id)}
 		end
 		redis.call('HSET', dead, id, body)
 		remove(id)
 	end
 	return false`)
 
-// Receive lends out the message that has been visible longest, or returns ErrEmpty.
+// Receive lends out the message that has been visible longest, or returns ErrEmpty. It also does
+// that after it has set 16 dead letters aside, so that one script never holds Redis up for long.
 func (q *Queue) Receive(ctx context.Context) (Message, error) {
 	timeout := q.config.VisibilityTimeout.Milliseconds()
 	reply, err := receive.Run(ctx, q.redis, q.keys, timeout, q.config.MaxDeliveries).Slice()
@@ -107,29 +131,38 @@ func (q *Queue) Receive(ctx context.Context) (Message, error) {
 	if err != nil {
 		return Message{}, fmt.Errorf("receive: %w", err)
 	}
-	return Message{reply[0].(string), reply[1].(string), int(reply[2].(int64))}, nil
+	id := reply[0].(string)
+	body, hasBody := reply[1].(string)
+	tag, hasTag := reply[3].(string)
+	if !hasBody || !hasTag {
+		return Message{}, fmt.Errorf("a key of message %s was evicted or deleted", id)
+	}
+	return Message{id, body, int(reply[2].(int64)), tag}, nil
 }
 
-var ack = script(`
+var ack = script(drains, `
+	if redis.call('HGET', tags, ARGV[1]) ~= ARGV[2] then return 0 end
 	remove(ARGV[1])
+	redis.call('HDEL', tags, ARGV[1])
 	return redis.call('HDEL', dead, ARGV[1])`)
 
 // Ack deletes a message. An ack that comes after the timeout counts too, since the work is done.
 func (q *Queue) Ack(ctx context.Context, m Message) error {
-	if err := ack.Run(ctx, q.redis, q.keys, m.ID).Err(); err != nil {
+	if err := ack.Run(ctx, q.redis, q.keys, m.ID, m.tag).Err(); err != nil {
 		return fmt.Errorf("ack %s: %w", m.ID, err)
 	}
 	return nil
 }
 
-var nack = script(`
-	if redis.call('HGET', deliveries, ARGV[1]) ~= ARGV[2] then return 0 end
-	return redis.call('ZADD', due, now + ARGV[3], ARGV[1])`)
+var nack = script(drains, `
+	if redis.call('HGET', tags, ARGV[1]) ~= ARGV[2] then return 0 end
+	if redis.call('HGET', deliveries, ARGV[1]) ~= ARGV[3] then return 0 end
+	return redis.call('ZADD', due, now + ARGV[4], ARGV[1])`)
 
 // Nack makes a message visible after the delay. It does nothing if another worker has received
 // the message since, because that would cut the other's time short.
 func (q *Queue) Nack(ctx context.Context, m Message, delay time.Duration) error {
-	err := nack.Run(ctx, q.redis, q.keys, m.ID, m.Delivery, delay.Milliseconds()).Err()
+	err := nack.Run(ctx, q.redis, q.keys, m.ID, m.tag, m.Delivery, delay.Milliseconds()).Err()
 	if err != nil {
 		return fmt.Errorf("nack %s: %w", m.ID, err)
 	}
@@ -154,7 +187,7 @@ func (q *Queue) DeadLetters(ctx context.Context) (map[string]string, error) {
 	return letters, nil
 }
 
-var redrive = script(`
+var redrive = script(drains, `
 	local body = redis.call('HGET', dead, ARGV[1])
 	if not body then return 0 end
 	redis.call('HDEL', dead, ARGV[1])

@@ -4,6 +4,9 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"os"
+	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -38,7 +41,7 @@ func expire(t *testing.T, q *Queue) {
 func expectDelivery(t *testing.T, q *Queue, delivery int) Message {
 	t.Helper()
 	m, err := q.Receive(t.Context())
-	if want := (Message{"m1", "Leeds", delivery}); err != nil || m != want {
+	if want := (Message{"m1", "Leeds", delivery, m.tag}); err != nil || m != want {
 		t.Fatalf("got %v, %v, want %v", m, err, want)
 	}
 	return m
@@ -69,6 +72,67 @@ func TestALateNackDoesNothing(t *testing.T) {
 	expectEmpty(t, q)
 	must(t, q.Nack(t.Context(), second, 0))
 	expectDelivery(t, q, 3)
+}
+
+func TestLateReportsSpareTheNextJobWithTheSameID(t *testing.T) {
+	q := open(t)
+	first := expectDelivery(t, q, 1)
+	must(t, q.Ack(t.Context(), first))
+	must(t, q.Send(t.Context(), "m1", "Leeds"))
+	must(t, q.Ack(t.Context(), first))
+	expectDelivery(t, q, 1)
+	must(t, q.Nack(t.Context(), first, 0))
+	expectEmpty(t, q)
+}
+
+func TestAJobNeedsAnIDOfItsOwn(t *testing.T) {
+	q := open(t)
+	if err := q.Send(t.Context(), "m1", "York"); !errors.Is(err, ErrIDInUse) {
+		t.Errorf("got %v for a second job with the same ID", err)
+	}
+	if q.Send(t.Context(), "", "York") == nil {
+		t.Error("a job without an ID was accepted")
+	}
+	expectDelivery(t, q, 1)
+}
+
+func TestAnEvictedBodyIsAnError(t *testing.T) {
+	q := open(t)
+	must(t, q.redis.Del(t.Context(), q.keys[1]).Err())
+	if m, err := q.Receive(t.Context()); err == nil || errors.Is(err, ErrEmpty) {
+		t.Fatalf("got %v, %v", m, err)
+	}
+}
+
+// startRedis gives the test a server of its own, whose settings it may change.
+func startRedis(t *testing.T) {
+	// The path of a socket has at most about 100 bytes, so t.TempDir may be too long.
+	folder, err := os.MkdirTemp("/tmp", "queue")
+	must(t, err)
+	t.Cleanup(func() { os.RemoveAll(folder) })
+	socket := folder + "/redis.sock"
+	server := exec.CommandContext(t.Context(), "redis-server",
+		"--port", "0", "--unixsocket", socket, "--dir", folder)
+	if err := server.Start(); err != nil {
+		t.Skip("it needs redis-server:", err)
+	}
+	t.Cleanup(func() { server.Wait() })
+	t.Setenv("REDIS_URL", "unix://"+socket)
+}
+
+func TestWorkersEmptyAQueueThatHasFilledRedis(t *testing.T) {
+	startRedis(t)
+	q := open(t)
+	must(t, q.redis.ConfigSet(t.Context(), "maxmemory", "1").Err())
+	err := q.Send(t.Context(), "m2", "York")
+	if err == nil || !strings.Contains(err.Error(), "OOM") {
+		t.Fatalf("got %v, want a refusal for lack of memory", err)
+	}
+	must(t, q.Nack(t.Context(), expectDelivery(t, q, 1), 0))
+	must(t, q.Ack(t.Context(), expectDelivery(t, q, 2)))
+	if left, err := q.Len(t.Context()); err != nil || left != 0 {
+		t.Fatalf("%d messages are left, %v", left, err)
+	}
 }
 
 func TestAMessageThatCrashesItsWorkersBecomesADeadLetter(t *testing.T) {
