@@ -19,7 +19,7 @@ import (
 	"demos/tracing/tracing"
 )
 
-// A stage runs the services in one process. A map stands in for the registry, and nothing runs in
+// A stage runs the services in one process. A map is its fake registry, and nothing runs in
 // the background: the tour takes each step itself.
 type stage struct {
 	platform

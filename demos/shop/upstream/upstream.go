@@ -58,15 +58,21 @@ func (p *Pool) Do(
 	err := fmt.Errorf("version %q: %w", version, ErrNoInstance)
 	attempts := 0
 	for _, target := range p.targets(version) {
-		err = target.breaker.Do(ctx, func(ctx context.Context) error {
-			attempts++ // an open breaker does not come here, and so costs no attempt
+		isCalled := false
+		result := target.breaker.Do(ctx, func(ctx context.Context) error {
+			isCalled = true
 			ctx, cancel := context.WithTimeout(ctx, p.config.Timeout)
 			defer cancel()
 			return call(ctx, target.address)
 		})
-		if errors.Is(err, breaker.ErrOpen) {
+		// ErrOpen says that nothing was sent, so it must not hide an earlier attempt's error.
+		if isCalled || attempts == 0 {
+			err = result
+		}
+		if !isCalled {
 			continue
 		}
+		attempts++
 		if err == nil || !p.config.IsFailure(err) || attempts == maxAttempts {
 			break
 		}

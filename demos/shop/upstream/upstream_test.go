@@ -107,6 +107,22 @@ func TestARestartedInstanceBeginsAfresh(t *testing.T) {
 	})
 }
 
+func TestAnOpenBreakerDoesNotHideACallThatMayHaveWorked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		// The order of the instances is random, so the test tries often.
+		for range 20 {
+			s := newService(t, "hangs")
+			for range 3 {
+				s.call("")
+			}
+			s.instances = append(s.instances, registry.Instance{ID: "new", Address: "hangs"})
+			if err := s.call(""); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatalf("got %v", err)
+			}
+		}
+	})
+}
+
 func BenchmarkDo(b *testing.B) {
 	s := newService(b, "works", "works", "works")
 	for b.Loop() {
