@@ -47,7 +47,7 @@ func routes(server *failover.Server, patience time.Duration) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("PUT /orders/{id}", kit.Handler(func(r *http.Request) (any, error) {
 		appended, err := server.Append(r.PathValue("id"))
-		if errors.Is(err, failover.ErrNotUTF8) {
+		if errors.Is(err, failover.ErrInvalid) {
 			return nil, kit.Status(http.StatusBadRequest, "%v", err)
 		}
 		if err != nil {

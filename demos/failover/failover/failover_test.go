@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,9 +34,9 @@ func failover(t testing.TB, epoch int, servers ...Peer) (int, error) {
 }
 
 func TestTheEpochCountsBeforeTheLength(t *testing.T) {
-	long := holding(t, Batch{1, 0, []string{"a", "x", "y"}})
-	short := holding(t, Batch{2, 0, []string{"a"}})
-	best := holding(t, Batch{2, 0, []string{"a", "b"}})
+	long := holding(t, Batch{1, 0, []string{"a", "x", "y"}, 0})
+	short := holding(t, Batch{2, 0, []string{"a"}, 0})
+	best := holding(t, Batch{2, 0, []string{"a", "b"}, 0})
 	if got, err := failover(t, 3, long, short, best); got != 2 {
 		t.Fatalf("promoted %d, %v", got, err)
 	}
@@ -49,7 +50,7 @@ func TestAFenceSurvivesARestart(t *testing.T) {
 	before := open(t, path)
 	_, err := before.Fence(t.Context(), 2)
 	must(t, errors.Join(err, before.Close()))
-	status, err := open(t, path).Copy(t.Context(), Batch{1, 0, []string{"late"}})
+	status, err := open(t, path).Copy(t.Context(), Batch{1, 0, []string{"late"}, 0})
 	if err != nil || status != (Status{Promised: 2}) {
 		t.Fatalf("got %+v, %v", status, err)
 	}
@@ -57,8 +58,8 @@ func TestAFenceSurvivesARestart(t *testing.T) {
 
 func TestAPrimaryConfirmsOnlyUntilItsReplicasAreFenced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, c := holding(t, Batch{1, 0, []string{"unconfirmed"}}), fresh(t)
-		a := holding(t, Batch{2, 0, nil}, b, c)
+		b, c := holding(t, Batch{1, 0, []string{"unconfirmed"}, 0}), fresh(t)
+		a := holding(t, Batch{2, 0, nil, 0}, b, c)
 		go a.Run(t.Context(), time.Second)
 		monitor := Monitor{[]Peer{a, b, c}, time.Second, 3 * time.Second}
 		watching, stop := context.WithTimeout(t.Context(), time.Minute)
@@ -82,12 +83,61 @@ func TestAPrimaryConfirmsOnlyUntilItsReplicasAreFenced(t *testing.T) {
 	})
 }
 
-func TestAWriteThatJSONWouldChangeIsRefused(t *testing.T) {
+// narrow is a link that cannot carry a large batch.
+type narrow struct{ *Server }
+
+func (n narrow) Copy(ctx context.Context, batch Batch) (Status, error) {
+	if len(strings.Join(batch.Writes, "")) > maxBytes {
+		return Status{}, errors.New("the message is too large")
+	}
+	return n.Server.Copy(ctx, batch)
+}
+
+func TestANewPrimaryConfirmsAfterAListOfManyMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		large := strings.Repeat("x", maxBytes)
+		replica := fresh(t)
+		primary := holding(t, Batch{1, 0, []string{large, "a", large}, 0}, narrow{replica})
+		_, err := failover(t, 2, primary, replica)
+		must(t, err)
+		go primary.Run(t.Context(), time.Second)
+		appended, err := primary.Append(large)
+		must(t, err)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		must(t, primary.Wait(ctx, appended))
+		if !slices.Equal(replica.writes, primary.writes) {
+			t.Fatalf("the replica has another list, of %d writes", len(replica.writes))
+		}
+	})
+}
+
+func TestAPartOfANewPrimarysListReplacesNothing(t *testing.T) {
+	replica := holding(t, Batch{1, 0, []string{"a", "b", "unconfirmed"}, 0})
+	first, second := Batch{2, 0, []string{"a"}, 2}, Batch{2, 1, []string{"b"}, 2}
+	for _, step := range []struct {
+		batch Batch
+		want  Status
+	}{
+		{second, Status{Promised: 1, Epoch: 1, Offset: 3}}, // as after the replica's restart
+		{first, Status{Promised: 1, Epoch: 1, Offset: 3, Collected: 1}},
+		{first, Status{Promised: 1, Epoch: 1, Offset: 3, Collected: 1}},
+		{second, Status{Promised: 2, Epoch: 2, Offset: 2}},
+	} {
+		if got, err := replica.Copy(t.Context(), step.batch); got != step.want {
+			t.Fatalf("after %v: got %+v, %v", step.batch, got, err)
+		}
+	}
+}
+
+func TestAWriteThatNoMessageCouldCarryIsRefused(t *testing.T) {
 	s := fresh(t)
 	_, err := failover(t, 1, s)
 	must(t, err)
-	if _, err := s.Append("\xff"); !errors.Is(err, ErrNotUTF8) || len(s.writes) > 0 {
-		t.Fatalf("got %v, and the server has %q", err, s.writes)
+	for _, write := range []string{"\xff", strings.Repeat("x", maxBytes+1)} {
+		if _, err := s.Append(write); !errors.Is(err, ErrInvalid) || len(s.writes) > 0 {
+			t.Fatalf("got %v, and the server has %d writes", err, len(s.writes))
+		}
 	}
 }
 

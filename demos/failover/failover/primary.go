@@ -8,11 +8,15 @@ import (
 	"unicode/utf8"
 )
 
+// maxBytes limits a batch, and so a write. A batch that did not fit into a message would keep its
+// replica behind for ever. JSON can make six bytes of each.
+const maxBytes = 256 << 10
+
 // Append stores a write on the primary alone. Confirm it only after Wait, which takes the result.
 func (s *Server) Append(write string) (Status, error) {
 	// JSON would replace other bytes, so the write would differ on the replicas and on the disk.
-	if !utf8.ValidString(write) {
-		return Status{}, ErrNotUTF8
+	if !utf8.ValidString(write) || len(write) > maxBytes {
+		return Status{}, ErrInvalid
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -20,7 +24,7 @@ func (s *Server) Append(write string) (Status, error) {
 		return Status{}, ErrNotPrimary
 	}
 	epoch := s.status.Epoch
-	return s.save(change{epoch, &Batch{epoch, len(s.writes), []string{write}}})
+	return s.save(change{epoch, &Batch{Epoch: epoch, From: len(s.writes), Writes: []string{write}}})
 }
 
 // Wait returns nil when a majority has the write. After an error it may survive or not.
@@ -68,15 +72,15 @@ func (s *Server) Run(ctx context.Context, timeout time.Duration) {
 	senders.Wait()
 }
 
-// send waits until the peer lacks something, and sends it once.
+// send waits until the peer lacks something, and sends one batch.
 func (s *Server) send(ctx context.Context, peer int, timeout time.Duration) {
 	var batch Batch
 	err := s.await(ctx, func() bool {
 		if !s.status.IsPrimary || s.copied[peer] == len(s.writes) {
 			return false
 		}
-		from := max(s.copied[peer], 0)
-		batch = Batch{s.status.Epoch, from, slices.Clone(s.writes[from:])}
+		from := max(s.copied[peer], s.collected[peer])
+		batch = Batch{s.status.Epoch, from, firstBatch(s.writes[from:]), s.inherited}
 		return true
 	})
 	if err != nil {
@@ -99,8 +103,21 @@ func (s *Server) send(ctx context.Context, peer int, timeout time.Duration) {
 		s.copied[peer] = status.Offset
 	default:
 		s.copied[peer] = -1
+		s.collected[peer] = status.Collected
 	}
 	s.notify()
+}
+
+// firstBatch returns a copy of as many writes as fit into a batch.
+func firstBatch(writes []string) []string {
+	size := 0
+	for i, write := range writes {
+		size += len(write) + 1 // An empty write needs punctuation too.
+		if i > 0 && size > maxBytes {
+			return slices.Clone(writes[:i])
+		}
+	}
+	return slices.Clone(writes)
 }
 
 // await calls isDone under the lock, now and after each change, until it returns true.

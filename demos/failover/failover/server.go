@@ -14,8 +14,8 @@ import (
 var (
 	// ErrNotPrimary means that the caller must look for the primary elsewhere.
 	ErrNotPrimary = errors.New("not the primary")
-	// ErrNotUTF8 means that the write was not stored, and that a retry cannot help.
-	ErrNotUTF8 = errors.New("a write must be UTF-8")
+	// ErrInvalid means that the write was not stored, and that a retry cannot help.
+	ErrInvalid = errors.New("a write must be UTF-8, and at most 256 KiB")
 )
 
 // A Status says how far a server has got.
@@ -24,13 +24,15 @@ type Status struct {
 	Epoch     int // its writes are a copy of those of this epoch's primary
 	Offset    int // how many writes it has
 	IsPrimary bool
+	Collected int // only from Copy: how many writes of a new primary it has, but cannot store yet
 }
 
-// A Batch has the writes of an epoch's primary from an offset on.
+// A Batch has some writes of an epoch's primary from an offset on.
 type Batch struct {
-	Epoch  int
-	From   int
-	Writes []string
+	Epoch     int
+	From      int
+	Writes    []string
+	Inherited int `json:",omitempty"` // how many writes the primary had at its promotion
 }
 
 // A Peer is a Server, or the client of one.
@@ -54,8 +56,13 @@ type Server struct {
 	journal *journal[change]
 	status  Status
 	writes  []string
-	copied  []int         // for each peer, its offset in this primary's epoch, or -1
+	draft   Batch         // the writes of a new primary, until they can replace these
 	changed chan struct{} // is closed and replaced at each change
+
+	// These matter only to a primary.
+	inherited int
+	copied    []int // for each peer, its offset in this primary's epoch, or -1
+	collected []int // for each peer, the length of its draft
 }
 
 // Open recovers a server from its file. The peers are all other servers.
@@ -99,7 +106,9 @@ func (s *Server) Promote(_ context.Context, epoch int) (Status, error) {
 		return Status{}, err
 	}
 	s.status.IsPrimary = true
+	s.inherited = len(s.writes)
 	s.copied = slices.Repeat([]int{-1}, len(s.peers))
+	s.collected = make([]int, len(s.peers))
 	return s.status, nil
 }
 
@@ -107,13 +116,35 @@ func (s *Server) Promote(_ context.Context, epoch int) (Status, error) {
 func (s *Server) Copy(_ context.Context, batch Batch) (Status, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// A new primary replaces all writes, since some of them may never have reached it.
-	replaces := batch.Epoch > s.status.Epoch && batch.From == 0
-	extends := batch.Epoch == s.status.Epoch && batch.From == len(s.writes)
-	if batch.Epoch < s.status.Promised || !(replaces || extends) {
+	switch {
+	case batch.Epoch < s.status.Promised:
+		return s.status, nil
+	case batch.Epoch > s.status.Epoch:
+		// A new primary replaces all writes, since some of them may never have reached it.
+		return s.collect(batch)
+	case batch.From != len(s.writes):
 		return s.status, nil
 	}
 	return s.save(change{batch.Epoch, &batch})
+}
+
+// collect keeps the old writes and their epoch until it has all that the new primary inherited.
+// With the new epoch and only some of them, it could be promoted without a confirmed write.
+func (s *Server) collect(batch Batch) (Status, error) {
+	if s.draft.Epoch != batch.Epoch {
+		s.draft = Batch{Epoch: batch.Epoch}
+	}
+	if batch.From == len(s.draft.Writes) {
+		s.draft.Writes = append(s.draft.Writes, batch.Writes...)
+	}
+	if len(s.draft.Writes) < batch.Inherited {
+		status := s.status
+		status.Collected = len(s.draft.Writes)
+		return status, nil
+	}
+	whole := s.draft
+	s.draft = Batch{}
+	return s.save(change{whole.Epoch, &whole})
 }
 
 // save changes the disk first, so that no answer shows what a crash could undo.
