@@ -1,5 +1,4 @@
-// Package deadline makes a gRPC call that has a deadline.
-package deadline
+package libraries
 
 import (
 	"context"
@@ -13,7 +12,9 @@ import (
 //
 // gRPC sets no deadline of its own. Derive ctx from the incoming request: the
 // earlier of the two deadlines then counts, and gRPC sends it to the server.
-func IsServing(ctx context.Context, conn *grpc.ClientConn, budget time.Duration) (bool, error) {
+func IsServing(
+	ctx context.Context, conn *grpc.ClientConn, budget time.Duration,
+) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, budget)
 	defer cancel()
 	reply, err := health.NewHealthClient(conn).Check(ctx, &health.HealthCheckRequest{})

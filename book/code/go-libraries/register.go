@@ -1,5 +1,4 @@
-// Package register announces an instance of a service in etcd.
-package register
+package libraries
 
 import (
 	"context"
@@ -11,7 +10,9 @@ import (
 
 // Register keeps key in etcd until ctx ends. If the process dies, etcd deletes
 // the key after ttl seconds. After an error, wait a moment and call it again.
-func Register(ctx context.Context, c *clientv3.Client, key, addr string, ttl int64) error {
+func Register(
+	ctx context.Context, c *clientv3.Client, key, addr string, ttl int64,
+) error {
 	lease, err := c.Grant(ctx, ttl)
 	if err != nil {
 		return err

@@ -1,0 +1,27 @@
+package libraries
+
+import (
+	"database/sql"
+	"fmt"
+
+	_ "github.com/jackc/pgx/v5/stdlib"
+)
+
+// OpenShare gives this instance its share of the connections that the database allows.
+// maxInstances is the autoscaler's maximum, plus those that a release adds.
+//
+// A sql.DB has no limit by default, so more instances exhaust the database.
+func OpenShare(url string, allowed, maxInstances int) (*sql.DB, error) {
+	// A share that rounds down to 0 would mean "no limit" to SetMaxOpenConns.
+	if maxInstances < 1 || maxInstances > allowed {
+		return nil, fmt.Errorf("%d instances for %d connections", maxInstances, allowed)
+	}
+	db, err := sql.Open("pgx", url)
+	if err != nil {
+		return nil, err
+	}
+	share := allowed / maxInstances
+	db.SetMaxOpenConns(share)
+	db.SetMaxIdleConns(share)
+	return db, nil
+}

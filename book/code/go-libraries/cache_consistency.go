@@ -1,0 +1,30 @@
+package libraries
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"math/rand/v2"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// CachePrice stores a copy for about a minute. With an expiration of 0, go-redis
+// would keep it for ever, and with it any old value that a slow reader has stored.
+func CachePrice(ctx context.Context, cache *redis.Client, id string, cents int) error {
+	ttl := time.Minute + rand.N(10*time.Second)
+	return cache.Set(ctx, "price:"+id, cents, ttl).Err()
+}
+
+// SetPrice commits the price, and then deletes its copy.
+func SetPrice(
+	ctx context.Context, db *sql.DB, cache *redis.Client, id string, cents int,
+) error {
+	_, err := db.ExecContext(ctx, "UPDATE prices SET cents = $1 WHERE id = $2", cents, id)
+	// go-redis sends nothing under a cancelled context, so a caller who leaves now
+	// would keep the old copy alive. Delete after an error too: it may have committed.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+	defer cancel()
+	return errors.Join(err, cache.Del(ctx, "price:"+id).Err())
+}

@@ -1,0 +1,45 @@
+package libraries
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/sony/gobreaker/v2"
+)
+
+func TestOnlyAnUnwellServiceOpensTheBreaker(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		call := func(breaker *gobreaker.CircuitBreaker[string], times int, err error) {
+			for range times {
+				breaker.Execute(func() (string, error) { return "", err })
+			}
+		}
+
+		plain := gobreaker.NewCircuitBreaker[string](gobreaker.Settings{})
+		for range 10 {
+			plain.Execute(func() (string, error) { return "", work(t.Context(), time.Hour) })
+		}
+		call(plain, 5, ErrNotFound)
+		equal(t, "after slow calls and five errors", plain.State(), gobreaker.StateClosed)
+		call(plain, 1, ErrNotFound)
+		time.Sleep(59 * time.Second)
+		equal(t, "59 s after the sixth", plain.State(), gobreaker.StateOpen)
+		time.Sleep(2 * time.Second)
+		equal(t, "61 s after it", plain.State(), gobreaker.StateHalfOpen)
+
+		breaker := NewReviewsBreaker()
+		call(breaker, 100, ErrNotFound)
+		call(breaker, 200, context.Canceled)
+		equal(t, "after the callers' own errors", breaker.State(), gobreaker.StateClosed)
+		time.Sleep(11 * time.Second)
+		for range 10 {
+			call(breaker, 1, nil)
+			call(breaker, 1, errDown)
+		}
+		equal(t, "when half have failed", breaker.State(), gobreaker.StateOpen)
+		time.Sleep(11 * time.Second)
+		call(breaker, 1, nil)
+		equal(t, "after a good probe", breaker.State(), gobreaker.StateClosed)
+	})
+}

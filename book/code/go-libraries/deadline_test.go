@@ -1,0 +1,33 @@
+package libraries
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/status"
+)
+
+func TestTheEarlierDeadlineReachesTheServer(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		left := make(chan time.Duration, 1)
+		hang := func(ctx context.Context) error {
+			deadline, _ := ctx.Deadline()
+			left <- time.Until(deadline)
+			<-ctx.Done()
+			return status.Error(codes.DeadlineExceeded, "too late")
+		}
+		server := grpc.NewServer()
+		healthpb.RegisterHealthServer(server, pricesService{handle: hang})
+		conn, _ := connect(t, grpc.NewClient, server)
+
+		incoming, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		_, err := IsServing(incoming, conn, time.Hour)
+		equal(t, "the error", status.Code(err), codes.DeadlineExceeded)
+		equal(t, "the server's time", <-left, 2*time.Second)
+	})
+}

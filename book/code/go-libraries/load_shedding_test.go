@@ -1,0 +1,45 @@
+package libraries
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+func TestExcessCallsAreRejectedAtOnce(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		// burst sends 50 calls of one second each, and tells where they are a moment later.
+		burst := func(options ...grpc.ServerOption) string {
+			var running, rejected atomic.Int32
+			server := withPrices(grpc.NewServer(options...), func(ctx context.Context) error {
+				running.Add(1)
+				return work(ctx, time.Second)
+			})
+			conn, _ := connect(t, grpc.NewClient, server)
+			var calls sync.WaitGroup
+			for range 50 {
+				calls.Go(func() {
+					if status.Code(askPrices(t.Context(), conn)) == codes.ResourceExhausted {
+						rejected.Add(1)
+					}
+				})
+			}
+			synctest.Wait()
+			result := fmt.Sprintf("%d run, %d rejected", running.Load(), rejected.Load())
+			calls.Wait()
+			check(t, askPrices(t.Context(), conn))
+			return result
+		}
+		equal(t, "by default", burst(), "50 run, 0 rejected")
+		equal(t, "limited streams", burst(grpc.MaxConcurrentStreams(10)), "10 run, 0 rejected")
+		equal(t, "with Shed", burst(Shed(10)), "10 run, 40 rejected")
+	})
+}

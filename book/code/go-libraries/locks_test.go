@@ -1,0 +1,36 @@
+package libraries
+
+import (
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
+)
+
+func TestAnExpiredHolderCannotWrite(t *testing.T) {
+	t.Parallel()
+	client, _ := startEtcd(t, 1)
+	ctx := t.Context()
+	points := func() string { return string(must(client.Get(ctx, "points")).Kvs[0].Value) }
+	// overtake ends the holder's lease as a long pause would, and lets c2 write.
+	overtake := func() (ttl int64) {
+		lock := must(client.Get(ctx, "/locks/points/", clientv3.WithPrefix())).Kvs[0]
+		ttl = must(client.TimeToLive(ctx, clientv3.LeaseID(lock.Lease))).GrantedTTL
+		must(client.Revoke(ctx, clientv3.LeaseID(lock.Lease)))
+		check(t, PutLocked(ctx, client, "points", func() string { return "c2" }))
+		return ttl
+	}
+
+	session := must(concurrency.NewSession(client))
+	defer session.Orphan()
+	check(t, concurrency.NewMutex(session, "/locks/points").Lock(ctx))
+	equal(t, "the default TTL", overtake(), 60)
+	must(client.Put(ctx, "points", "c1"))
+	equal(t, "after a plain Put", points(), "c1")
+
+	failsWith(t, "a guarded write", PutLocked(ctx, client, "points", func() string {
+		equal(t, "our TTL", overtake(), 10)
+		return "c1"
+	}), ErrLockLost)
+	equal(t, "after it", points(), "c2")
+}
