@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,7 +18,7 @@ const products = 12
 // before the read began. It has one writer, and a reader at each instance.
 func check(ctx context.Context) error {
 	client := kit.Client{Timeout: 500 * time.Millisecond}
-	urls := strings.Split(*apps, ",")
+	urls := *apps
 	var current atomic.Int64 // the product that all of them use
 	var confirmed [products]atomic.Int64
 
@@ -65,7 +64,7 @@ func check(ctx context.Context) error {
 // equals its row. The cache must also be in use.
 func audit(ctx context.Context) error {
 	client := kit.Client{Timeout: 500 * time.Millisecond}
-	app, _, _ := strings.Cut(*apps, ",")
+	app := (*apps)[0]
 	written := 0
 	for product := range int64(products) {
 		var page, checkout price

@@ -9,7 +9,7 @@ import (
 
 var (
 	listen = flag.String("listen", "localhost:8080", "the address of this server")
-	apps   = flag.String("apps", "http://localhost:8080", "the shop's instances, between commas")
+	apps   = kit.URLs("apps", "http://localhost:8080", "the shop's instances, between commas")
 
 	noLease = flag.Bool("no-lease", false, "a mistake: a reader stores its value unconditionally")
 )

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -30,7 +29,7 @@ type reply struct {
 func check(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, giveUp)
 	defer cancel()
-	banks := strings.Split(*bankURLs, ",")
+	banks := *bankURLs
 	var replies []reply
 	for end := time.Now().Add(loadTime); time.Now().Before(end); {
 		key := keyOf(len(replies))

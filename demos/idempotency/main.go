@@ -9,7 +9,7 @@ import (
 
 var (
 	listen   = flag.String("listen", "localhost:8080", "the address of this server")
-	bankURLs = flag.String("banks", "http://localhost:8080", "the bank's instances, with commas")
+	bankURLs = kit.URLs("banks", "http://localhost:8080", "the bank's instances, with commas")
 
 	outsideTx = flag.Bool("outside-tx", false,
 		"a mistake: the charge commits apart from the transaction of its key")

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,7 +22,7 @@ func check(ctx context.Context) error {
 	var totals sync.Map
 	var sent, confirmed atomic.Int64
 	var customers sync.WaitGroup
-	for worker := range strings.SplitSeq(*workerURLs, ",") {
+	for _, worker := range *workerURLs {
 		customers.Go(func() {
 			isDone := false
 			for !isDone && kit.Sleep(waiting, 100*time.Millisecond) {

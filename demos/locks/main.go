@@ -10,8 +10,8 @@ import (
 
 var (
 	listen     = flag.String("listen", "localhost:8080", "the address of this server")
-	workerURLs = flag.String("workers", "http://localhost:8080", "the workers, between commas")
-	storageURL = flag.String("storage", "http://localhost:8081", "the address of the storage")
+	workerURLs = kit.URLs("workers", "http://localhost:8080", "the workers, between commas")
+	storageURL = kit.URL("storage", "http://localhost:8081", "the address of the storage")
 	file       = flag.String("file", "points.json", "the file of the storage")
 	ttl        = kit.Positive("ttl", time.Second, "how long a lease lasts without a renewal")
 	checkFor   = kit.Positive("for", 3*time.Second, "how long the check adds points")

@@ -9,8 +9,8 @@ import (
 
 var (
 	listen       = flag.String("listen", "localhost:8080", "the address of this server")
-	shopURL      = flag.String("shop", "http://localhost:8080", "the address of the shop")
-	warehouseURL = flag.String("warehouse", "http://localhost:8081", "the address of the warehouse")
+	shopURL      = kit.URL("shop", "http://localhost:8080", "the address of the shop")
+	warehouseURL = kit.URL("warehouse", "http://localhost:8081", "the address of the warehouse")
 
 	dualWrite = flag.Bool("dual-write", false, "a mistake: the shop commits, and then publishes")
 	noInbox   = flag.Bool("no-inbox", false, "a mistake: the warehouse applies each delivery")

@@ -9,7 +9,7 @@ import (
 
 var (
 	listen  = flag.String("listen", "localhost:8080", "the address of this server")
-	shopURL = flag.String("shop", "http://localhost:8080", "the address of the shop")
+	shopURL = kit.URL("shop", "http://localhost:8080", "the address of the shop")
 
 	anyReplica = flag.Bool("any-replica", false, "a mistake: read without checking the position")
 )

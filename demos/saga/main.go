@@ -10,8 +10,8 @@ import (
 
 var (
 	listen      = flag.String("listen", "localhost:8080", "the address of this server")
-	shopURL     = flag.String("shop", "http://localhost:8080", "the address of the shop")
-	servicesURL = flag.String("services", "http://localhost:8081", "the participants' address")
+	shopURL     = kit.URL("shop", "http://localhost:8080", "the address of the shop")
+	servicesURL = kit.URL("services", "http://localhost:8081", "the participants' address")
 	patience    = kit.Positive("patience", 10*time.Second, "when an order gives up an unknown step")
 
 	unknownIsRefused = flag.Bool("unknown-is-refused", false,

@@ -25,7 +25,7 @@ var (
 	stateFile = flag.String("state", "release.json", "where the gateway keeps the release")
 	books     = flag.Int("books", 8, "how many books the stock has at first")
 
-	gatewayURL = flag.String("gateway", "http://localhost:8080", "for checks: the gateway's address")
+	gatewayURL = kit.URL("gateway", "http://localhost:8080", "for checks: the gateway's address")
 	releases   = flag.String("releases", "v2", "for load: the versions to release, with commas")
 	stable     = flag.String("stable", "v1", "for audit: the version that must be stable at the end")
 	patience   = kit.Positive("patience", time.Minute, "for load: how long an order may take")

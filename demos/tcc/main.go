@@ -11,9 +11,9 @@ import (
 var (
 	listen      = flag.String("listen", "localhost:8080", "the address of this server")
 	name        = flag.String("name", "bank1", "the name of this bank, which chooses its tables")
-	paymentsURL = flag.String("payments", "http://localhost:8080", "the payment service's address")
-	bank1URL    = flag.String("bank1", "http://localhost:8081", "the address of bank1")
-	bank2URL    = flag.String("bank2", "http://localhost:8082", "the address of bank2")
+	paymentsURL = kit.URL("payments", "http://localhost:8080", "the payment service's address")
+	bank1URL    = kit.URL("bank1", "http://localhost:8081", "the address of bank1")
+	bank2URL    = kit.URL("bank2", "http://localhost:8082", "the address of bank2")
 	timeout     = kit.Positive("timeout", time.Second, "how long the manager waits for the banks")
 
 	ignoreEmptyCancel = flag.Bool("ignore-empty-cancel", false,

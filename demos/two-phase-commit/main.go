@@ -9,7 +9,7 @@ import (
 
 var (
 	listen      = flag.String("listen", "localhost:8080", "the address of this server")
-	paymentsURL = flag.String("payments", "http://localhost:8080", "the service's address")
+	paymentsURL = kit.URL("payments", "http://localhost:8080", "the service's address")
 	bank2URL    = flag.String("bank2", "", "the database of bank2 (default: DATABASE_URL)")
 
 	twoCommits = flag.Bool("two-commits", false, "a mistake: commit one bank, and then the other")

@@ -9,7 +9,7 @@ import (
 
 var (
 	listen  = flag.String("listen", "localhost:8080", "the address of this server")
-	shopURL = flag.String("shop", "http://localhost:8080", "the address of the shop")
+	shopURL = kit.URL("shop", "http://localhost:8080", "the address of the shop")
 
 	ackFirst = flag.Bool("ack-first", false, "a mistake: a worker acknowledges, and then works")
 )
