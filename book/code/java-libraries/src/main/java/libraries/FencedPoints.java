@@ -1,0 +1,27 @@
+package libraries;
+
+import java.util.function.IntUnaryOperator;
+import org.redisson.api.RFencedLock;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+final class FencedPoints {
+    // Redisson only hands out the token. Unless the storage checks it, a holder whose
+    // lease has expired still overwrites the next holder's points.
+    static boolean update(RFencedLock lock, JdbcClient db, int id, IntUnaryOperator change) {
+        long token = lock.lockAndGetToken();
+        try {
+            // The read stores the token, which shuts out all earlier holders.
+            var points = db.sql("""
+                    UPDATE customers SET token = ? WHERE id = ? AND token <= ?
+                    RETURNING points""")
+                    .params(token, id, token).query(Integer.class).optional();
+            return points.isPresent() && db
+                    .sql("UPDATE customers SET points = ? WHERE id = ? AND token = ?")
+                    .params(change.applyAsInt(points.get()), id, token).update() == 1;
+        } finally {
+            if (lock.isHeldByCurrentThread()) {
+                lock.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package libraries;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import java.util.List;
+import java.util.Map;
+
+final class Hedging {
+    // The default policy, pick_first, sends the copy of a late call to the same slow
+    // instance. Only round_robin lets another one answer. Hedge only the methods
+    // that are safe to run twice.
+    static ManagedChannel toPrices(ManagedChannelBuilder<?> channel) {
+        var hedging = Map.of(
+                "maxAttempts", 2,
+                "hedgingDelay", "0.05s",
+                "nonFatalStatusCodes", List.of("UNAVAILABLE"));
+        var getPrice = Map.of(
+                "name", List.of(Map.of("service", "shop.Prices", "method", "Get")),
+                "hedgingPolicy", hedging);
+        return channel
+                .defaultLoadBalancingPolicy("round_robin")
+                .defaultServiceConfig(Map.of("methodConfig", List.of(getPrice)))
+                .build();
+    }
+}

@@ -1,0 +1,34 @@
+package libraries;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import io.grpc.ServerCredentials;
+import io.grpc.TlsServerCredentials;
+import io.grpc.TlsServerCredentials.ClientAuth;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import java.io.File;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.ScheduledExecutorService;
+
+final class MutualTls {
+    // clientAuth is NONE by default: even with trusted roots, anybody may call. And
+    // keyManager(chain, key) reads its files once, so it misses a renewed certificate.
+    static ServerCredentials forPayments(
+            File chain, File key, File roots, ScheduledExecutorService timer)
+            throws IOException, GeneralSecurityException {
+        var identity = new AdvancedTlsX509KeyManager();
+        identity.updateIdentityCredentials(chain, key, 1, MINUTES, timer);
+        var trust = AdvancedTlsX509TrustManager.newBuilder()
+                .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)
+                .build();
+        trust.updateTrustCredentials(roots, 1, MINUTES, timer);
+        return TlsServerCredentials.newBuilder()
+                .keyManager(identity)
+                .trustManager(trust)
+                .clientAuth(ClientAuth.REQUIRE) // each handler still checks who is calling
+                .build();
+    }
+}

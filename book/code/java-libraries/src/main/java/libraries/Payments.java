@@ -1,0 +1,22 @@
+package libraries;
+
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.support.TransactionOperations;
+
+record Payments(JdbcClient db, TransactionOperations transaction) {
+    // By default JDBC commits each statement alone. If the charge then fails, the key
+    // stays, and the retry reports success for a payment that was never made.
+    void charge(String key, int account, int dollars) {
+        transaction.executeWithoutResult(status -> {
+            int inserted = db.sql("""
+                    INSERT INTO payments (account, key) VALUES (?, ?)
+                    ON CONFLICT (account, key) DO NOTHING""")
+                    .params(account, key).update();
+            if (inserted == 0) {
+                return; // an earlier attempt has made this payment
+            }
+            db.sql("UPDATE accounts SET balance = balance - ? WHERE id = ?")
+                    .params(dollars, account).update();
+        });
+    }
+}

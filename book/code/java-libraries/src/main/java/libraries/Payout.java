@@ -1,0 +1,27 @@
+package libraries;
+
+import java.util.List;
+import org.redisson.api.RLock;
+
+final class Payout {
+    // Pass no lease time: with one, Redisson does not extend the lock, and it can expire
+    // during the job. Nor does Redisson stop a job that has lost its lock, so ask it.
+    static boolean run(RLock lock, List<Runnable> steps) {
+        if (!lock.tryLock()) {
+            return false; // the other worker is paying
+        }
+        try {
+            for (Runnable step : steps) {
+                if (!lock.isHeldByCurrentThread()) {
+                    throw new IllegalStateException("the payout has lost its lock");
+                }
+                step.run();
+            }
+            return true;
+        } finally {
+            if (lock.isHeldByCurrentThread()) {
+                lock.unlock();
+            }
+        }
+    }
+}

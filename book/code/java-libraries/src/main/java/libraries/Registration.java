@@ -1,0 +1,43 @@
+package libraries;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.support.Observers;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+final class Registration {
+    private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+
+    // keepAlive() renews a lease, but does not replace one that has expired. Without the
+    // loop, one long pause would remove a healthy instance until its next restart.
+    static void keep(Client etcd, ByteSequence key, ByteSequence address)
+            throws InterruptedException {
+        while (true) {
+            try {
+                long lease = etcd.getLeaseClient().grant(10).get(5, SECONDS).getID();
+                var leased = PutOption.builder().withLeaseId(lease).build();
+                etcd.getKVClient().put(key, address, leased).get(5, SECONDS);
+                var ended = new CompletableFuture<Void>();
+                var observer = Observers.<LeaseKeepAliveResponse>builder()
+                        .onError(ended::completeExceptionally)
+                        .onCompleted(() -> ended.complete(null))
+                        .build();
+                var renewal = etcd.getLeaseClient().keepAlive(lease, observer);
+                try (renewal) {
+                    ended.get();
+                }
+            } catch (ExecutionException | TimeoutException error) {
+                LOG.warn("Registering again", error);
+                Thread.sleep(1_000);
+            }
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package libraries;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.redisson.Redisson;
+import org.redisson.api.RFencedLock;
+import org.redisson.api.RLock;
+import org.redisson.api.RRateLimiter;
+import org.redisson.api.RateType;
+import org.redisson.api.RedissonClient;
+import org.redisson.api.ratelimiter.RateLimiterArgs;
+import org.redisson.config.Config;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/** The snippets that use Redisson, with one client for all. */
+class RedissonTest {
+    private static final long WATCHDOG_MS = 9_000;
+
+    @AutoClose("shutdown")
+    private static RedissonClient redis;
+
+    @BeforeAll
+    static void connect() {
+        var config = new Config();
+        assertEquals(30_000, config.getLockWatchdogTimeout());
+        config.setLockWatchdogTimeout(WATCHDOG_MS);
+        config.useSingleServer().setAddress("redis://127.0.0.1:" + Servers.REDIS)
+                .setConnectionMinimumIdleSize(1).setTimeout(60_000);
+        redis = Redisson.create(config);
+    }
+
+    @Test
+    void oneRestartIsAllowedUntilSetRateResetsTheCount() {
+        var restarts = new AtomicInteger();
+        assertTrue(RestartLimit.restart(redis, restarts::incrementAndGet));
+        assertFalse(RestartLimit.restart(redis, restarts::incrementAndGet));
+        assertEquals(1, restarts.get());
+
+        RRateLimiter limiter = redis.getRateLimiter("restarts:shop");
+        limiter.setRate(RateLimiterArgs.of(RateType.OVERALL, 1, Duration.ofMinutes(10)));
+        assertTrue(limiter.tryAcquire());
+        var waiting = limiter.acquireAsync();
+        assertThrows(TimeoutException.class, () -> waiting.get(100, MILLISECONDS));
+    }
+
+    @Test
+    void aLockWithALeaseTimeExpiresDuringTheJob() throws Exception {
+        RLock lock = redis.getLock("leased");
+        lock.lock(300, MILLISECONDS);
+        Await.until(() -> inOtherThread(lock::tryLock));
+    }
+
+    @Test
+    void thePayoutsLockIsExtended() {
+        RLock lock = redis.getLock("extended");
+        Runnable longStep = () -> assertDoesNotThrow(() -> {
+            var key = redis.getBucket("extended");
+            long expiry = key.getExpireTime();
+            Await.until(() -> key.getExpireTime() > expiry);
+            assertFalse(inOtherThread(() -> Payout.run(lock, List.of())));
+        });
+        assertTrue(Payout.run(lock, List.of(longStep)));
+        assertFalse(lock.isLocked());
+    }
+
+    @Test
+    void thePayoutStopsOnceItsKeyIsGone() {
+        var done = new ArrayList<String>();
+        Runnable failover = () -> {
+            redis.getKeys().delete("lost");
+            done.add("first");
+        };
+        assertThrows(IllegalStateException.class, () -> Payout.run(
+                redis.getLock("lost"), List.of(failover, () -> done.add("second"))));
+        assertEquals(List.of("first"), done);
+    }
+
+    @Test
+    void onlyTheStorageStopsAFormerHolder() {
+        var db = JdbcClient.create(Servers.database("""
+                CREATE TABLE customers (id int, points int, token bigint);
+                INSERT INTO customers VALUES (1, 0, 0)"""));
+        RFencedLock lock = redis.getFencedLock("points:1");
+        assertFalse(FencedPoints.update(lock, db, 1, points -> {
+            lock.forceUnlock(); // as if the lease had expired during a pause
+            assertTrue(inOtherThread(() -> FencedPoints.update(lock, db, 1, old -> old + 10)));
+            return points + 1;
+        }));
+        assertEquals(10, db.sql("SELECT points FROM customers").query(Integer.class).single());
+    }
+
+    @Test
+    void aFormerHolderIsNotInterruptedAndHasTheSmallerToken() {
+        RFencedLock lock = redis.getFencedLock("points:2");
+        // Not lockAndGetToken(lease, unit), which ignores its lease time in Redisson 4.8.
+        long former = lock.tryLockAndGetToken(0, 300, MILLISECONDS);
+        assertTrue(inOtherThread(() -> redis.getFencedLock("points:2").lockAndGetToken() > former));
+        assertFalse(Thread.interrupted());
+    }
+
+    /** A lock belongs to a thread, so another thread plays the other worker. */
+    private static boolean inOtherThread(Supplier<Boolean> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task).start()).join();
+    }
+}
