@@ -16,7 +16,7 @@ final class XaRecovery {
     static RecoveryManager start(String node, Path log, List<XAResourceRecoveryHelper> banks)
             throws CoreEnvironmentBeanException {
         // The decisions are stored here, so the folder must outlive the container.
-        System.setProperty("ObjectStoreEnvironmentBean.objectStoreDir", log.toString());
+        arjPropertyManager.getObjectStoreEnvironmentBean().setObjectStoreDir(log.toString());
         arjPropertyManager.getCoreEnvironmentBean().setNodeIdentifier(node);
         jtaPropertyManager.getJTAEnvironmentBean().setXaRecoveryNodes(List.of(node));
         RecoveryManager recovery = RecoveryManager.manager();

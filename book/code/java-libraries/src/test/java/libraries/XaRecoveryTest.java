@@ -1,11 +1,13 @@
 package libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import com.arjuna.ats.jta.TransactionManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -50,6 +52,7 @@ class XaRecoveryTest {
             recovery.scan();
             assertEquals(List.of(70, 100), balances.list());
             assertNotEquals(0, log.toFile().list().length);
+            assertFalse(Files.exists(Path.of("ObjectStore")), "a store is in its default folder");
 
             XaRecovery.start("payments-1", log, List.of(helper(source.getXAConnection())));
             Await.until(() -> {
