@@ -50,9 +50,7 @@ func Do(
 ) (Response, error) {
 	hash := sha256.Sum256(r.Content)
 	var response Response
-	// At a stricter level, a duplicate that has waited could not see the first attempt's row.
-	options := pgx.TxOptions{IsoLevel: pgx.ReadCommitted}
-	err := pgx.BeginTxFunc(ctx, db, options, func(tx pgx.Tx) error {
+	err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 		// Insert, and do not look first: a concurrent duplicate waits here until we have ended.
 		tag, err := tx.Exec(ctx, `INSERT INTO requests (caller, key, hash) VALUES ($1, $2, $3)
 			ON CONFLICT DO NOTHING`, r.Caller, r.Key, hash[:])

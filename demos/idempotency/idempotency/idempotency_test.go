@@ -110,6 +110,26 @@ func TestDoNeedsAKey(t *testing.T) {
 	}
 }
 
+// Work that reads and then writes may rely on that level, and would lose updates at a lower one.
+func TestWorkKeepsTheDefaultIsolationLevel(t *testing.T) {
+	ctx := t.Context()
+	config := open(t).db.Config()
+	config.ConnConfig.RuntimeParams["default_transaction_isolation"] = "serializable"
+	db, err := pgxpool.NewWithConfig(ctx, config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	var level string
+	work := func(tx pgx.Tx) (idempotency.Response, error) {
+		return idempotency.Response{}, tx.QueryRow(ctx, "SHOW transaction_isolation").Scan(&level)
+	}
+	_, err = idempotency.Do(ctx, db, idempotency.Request{Key: "k1"}, work)
+	if err != nil || level != "serializable" {
+		t.Errorf("got the level %q and the error %v, want serializable", level, err)
+	}
+}
+
 func BenchmarkNewKey(b *testing.B) {
 	c := open(b)
 	for key := 0; b.Loop(); key++ {
