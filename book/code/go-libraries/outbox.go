@@ -3,6 +3,7 @@ package libraries
 import (
 	"context"
 	"database/sql"
+	"strconv"
 
 	"github.com/IBM/sarama"
 )
@@ -26,6 +27,10 @@ func RelayOldest(ctx context.Context, db *sql.DB, producer sarama.SyncProducer) 
 		return err
 	}
 	message := &sarama.ProducerMessage{Topic: "transfers", Key: account, Value: event}
+	// A crash before the DELETE repeats the event, which the inbox knows by its id.
+	message.Headers = []sarama.RecordHeader{
+		{Key: []byte("id"), Value: strconv.AppendInt(nil, id, 10)},
+	}
 	if _, _, err := producer.SendMessage(message); err != nil {
 		return err
 	}

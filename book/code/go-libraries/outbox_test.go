@@ -2,9 +2,11 @@ package libraries
 
 import (
 	"database/sql"
+	"fmt"
 	"testing"
 
 	"github.com/IBM/sarama"
+	"github.com/IBM/sarama/mocks"
 )
 
 func TestAnEventStaysUntilKafkaConfirmsIt(t *testing.T) {
@@ -26,4 +28,23 @@ func TestAnEventStaysUntilKafkaConfirmsIt(t *testing.T) {
 	check(t, relay(healthy))
 	equal(t, "acks", lastRequest[sarama.ProduceRequest](healthy).RequiredAcks, sarama.WaitForAll)
 	failsWith(t, "the next round", relay(healthy), sql.ErrNoRows)
+}
+
+func TestARepeatedEventHasTheSameID(t *testing.T) {
+	t.Parallel()
+	_, db := newSchema(t)
+	must(db.Exec("CREATE TABLE outbox AS SELECT 41 AS id, 'a1' AS account, '$30' AS event"))
+	var headers []string
+	record := func(message *sarama.ProducerMessage) error {
+		headers = append(headers, fmt.Sprintf("%s", message.Headers))
+		return nil
+	}
+	producer := mocks.NewSyncProducer(t, nil)
+	producer.ExpectSendMessageWithMessageCheckerFunctionAndFail(record, sarama.ErrRequestTimedOut)
+	producer.ExpectSendMessageWithMessageCheckerFunctionAndSucceed(record)
+
+	err := RelayOldest(t.Context(), db, producer)
+	failsWith(t, "without a confirmation", err, sarama.ErrRequestTimedOut)
+	check(t, RelayOldest(t.Context(), db, producer))
+	equal(t, "the headers", fmt.Sprint(headers), "[[{id 41}] [{id 41}]]")
 }
