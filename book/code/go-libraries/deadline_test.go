@@ -11,6 +11,17 @@ import (
 	"google.golang.org/grpc/status"
 )
 
+type fakeHealth struct {
+	healthpb.UnimplementedHealthServer
+	handle func(context.Context) error
+}
+
+func (f fakeHealth) Check(
+	ctx context.Context, _ *healthpb.HealthCheckRequest,
+) (*healthpb.HealthCheckResponse, error) {
+	return &healthpb.HealthCheckResponse{}, f.handle(ctx)
+}
+
 func TestTheEarlierDeadlineReachesTheServer(t *testing.T) {
 	withFakeClock(t, func(t *testing.T) {
 		left := make(chan time.Duration, 1)
@@ -21,7 +32,7 @@ func TestTheEarlierDeadlineReachesTheServer(t *testing.T) {
 			return status.Error(codes.DeadlineExceeded, "too late")
 		}
 		server := grpc.NewServer()
-		healthpb.RegisterHealthServer(server, pricesService{handle: hang})
+		healthpb.RegisterHealthServer(server, fakeHealth{handle: hang})
 		conn, _ := connect(t, grpc.NewClient, server)
 
 		incoming, cancel := context.WithTimeout(t.Context(), 2*time.Second)

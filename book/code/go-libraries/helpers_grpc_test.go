@@ -16,30 +16,39 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 )
 
-const pricesTarget = "memory:///prices"
+const (
+	pricesTarget = "memory:///prices"
+	pricesMethod = "/shop.Prices/Check"
+)
 
-// pricesService borrows the messages of the health check, so it needs no generated code.
-type pricesService struct {
-	healthpb.UnimplementedHealthServer
-	handle func(context.Context) error
-}
-
-func (p pricesService) Check(
-	ctx context.Context, _ *healthpb.HealthCheckRequest,
-) (*healthpb.HealthCheckResponse, error) {
-	return &healthpb.HealthCheckResponse{}, p.handle(ctx)
-}
-
+// withPrices borrows the messages of the health check, so it needs no generated code.
+// The health check's own handler would tell interceptors that the call is a health check.
 func withPrices(server *grpc.Server, handle func(context.Context) error) *grpc.Server {
-	description := healthpb.Health_ServiceDesc
-	description.ServiceName = "shop.Prices"
-	server.RegisterService(&description, pricesService{handle: handle})
+	answer := func(ctx context.Context, _ any) (any, error) {
+		return &healthpb.HealthCheckResponse{}, handle(ctx)
+	}
+	handler := func(
+		_ any, ctx context.Context, decode func(any) error, intercept grpc.UnaryServerInterceptor,
+	) (any, error) {
+		request := &healthpb.HealthCheckRequest{}
+		if err := decode(request); err != nil {
+			return nil, err
+		}
+		if intercept == nil {
+			return answer(ctx, request)
+		}
+		return intercept(ctx, request, &grpc.UnaryServerInfo{FullMethod: pricesMethod}, answer)
+	}
+	server.RegisterService(&grpc.ServiceDesc{
+		ServiceName: "shop.Prices",
+		Methods:     []grpc.MethodDesc{{MethodName: "Check", Handler: handler}},
+	}, nil)
 	return server
 }
 
 func askPrices(ctx context.Context, conn *grpc.ClientConn) error {
 	request, reply := &healthpb.HealthCheckRequest{}, &healthpb.HealthCheckResponse{}
-	return conn.Invoke(ctx, "/shop.Prices/Check", request, reply)
+	return conn.Invoke(ctx, pricesMethod, request, reply)
 }
 
 type dialFunc func(string, ...grpc.DialOption) (*grpc.ClientConn, error)

@@ -43,3 +43,22 @@ func TestExcessCallsAreRejectedAtOnce(t *testing.T) {
 		equal(t, "with Shed", burst(Shed(10)), "10 run, 40 rejected")
 	})
 }
+
+func TestHealthChecksAreNotShed(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		server := withPrices(grpc.NewServer(Shed(1)), func(ctx context.Context) error {
+			return work(ctx, time.Second)
+		})
+		setReady := RegisterHealth(server)
+		setReady(true)
+		conn, _ := connect(t, grpc.NewClient, server)
+		var calls sync.WaitGroup
+		defer calls.Wait()
+		calls.Go(func() { askPrices(t.Context(), conn) })
+		synctest.Wait()
+
+		excess := askPrices(t.Context(), conn)
+		equal(t, "a second call", status.Code(excess), codes.ResourceExhausted)
+		equal(t, "serving", must(IsServing(t.Context(), conn, time.Second)), true)
+	})
+}
