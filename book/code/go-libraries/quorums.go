@@ -4,6 +4,7 @@ import gocql "github.com/apache/cassandra-gocql-driver/v2"
 
 // AddressesCluster reads and writes at a majority of the replicas in one data centre.
 // A read then finds the confirmed writes of that data centre, but not of the others.
+// The hosts must stand in that data centre.
 //
 // gocql's default is Quorum, a majority across all data centres. Other drivers have
 // other defaults, so name the level in every service that shares the table.
@@ -11,7 +12,9 @@ func AddressesCluster(dataCentre string, hosts ...string) *gocql.ClusterConfig {
 	cluster := gocql.NewCluster(hosts...)
 	cluster.Keyspace = "shop"
 	cluster.Consistency = gocql.LocalQuorum
-	// "Local" is where the server that takes the request stands, so prefer ours.
+	// "Local" is where the server that takes the request stands. The policy only
+	// prefers our servers, and falls back on the others unless they are filtered out.
+	cluster.HostFilter = gocql.DataCenterHostFilter(dataCentre)
 	local := gocql.DCAwareRoundRobinPolicy(dataCentre)
 	cluster.PoolConfig.HostSelectionPolicy = gocql.TokenAwareHostPolicy(local)
 	return cluster

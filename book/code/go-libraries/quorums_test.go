@@ -12,3 +12,19 @@ func TestTheConsistencyLevelIsLocalQuorum(t *testing.T) {
 	equal(t, "the default", gocql.NewCluster().Consistency, gocql.Quorum)
 	equal(t, "ours", AddressesCluster("east").Consistency, gocql.LocalQuorum)
 }
+
+func TestNoRequestGoesToAnotherDataCentre(t *testing.T) {
+	t.Parallel()
+	hostIn := func(dataCentre string) *gocql.HostInfo {
+		row := map[string]any{"data_center": dataCentre, "rpc_address": "127.0.0.1"}
+		return must(gocql.NewTestHostInfoFromRow(row))
+	}
+	policy := gocql.DCAwareRoundRobinPolicy("east")
+	policy.AddHost(hostIn("west"))
+	next := policy.Pick(nil)
+	equal(t, "with the policy alone", next().Info().DataCenter(), "west")
+
+	filter := AddressesCluster("east").HostFilter
+	equal(t, "east is accepted", filter.Accept(hostIn("east")), true)
+	equal(t, "west is accepted", filter.Accept(hostIn("west")), false)
+}
