@@ -9,6 +9,7 @@ import (
 
 // LoadOnce lets one of the requests that have missed key load it for all of them.
 // singleflight stores nothing, so load must also fill the cache.
+// With DoChan, a panic in load ends the process, even under net/http.
 //
 // All waiters share the load's error. Under the first visitor's context they would
 // all fail when that visitor leaves, so the load gets a context of its own.

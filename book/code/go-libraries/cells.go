@@ -16,7 +16,7 @@ func ShardOf(tenant string, servers int) ([]int, error) {
 	if err != nil {
 		return nil, err
 	}
-	// All routers must agree, so the hash has no random seed, as hash/maphash does.
+	// All routers must agree, so do not use hash/maphash, whose seed is random.
 	hash := sha256.Sum256([]byte(tenant))
 	return dealer.DealIntoHand(binary.BigEndian.Uint64(hash[:]), nil), nil
 }

@@ -20,6 +20,8 @@ final class MutualTls {
             File chain, File key, File roots, ScheduledExecutorService timer)
             throws IOException, GeneralSecurityException {
         var identity = new AdvancedTlsX509KeyManager();
+        // This can miss a renewal that changes only one file, and the old certificate
+        // then expires. So if a renewal keeps the key, touch the key's file afterwards.
         identity.updateIdentityCredentials(chain, key, 1, MINUTES, timer);
         var trust = AdvancedTlsX509TrustManager.newBuilder()
                 .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)

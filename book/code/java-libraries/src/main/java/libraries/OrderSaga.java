@@ -30,6 +30,7 @@ public final class OrderSaga {
     // the refund never comes. Add each compensation before its step, because a step that
     // has failed may still have had its effect.
     static void place(String order) {
+        // A step refuses by throwing ApplicationFailure.newFailure(reason, "Refused").
         var retries = RetryOptions.newBuilder().setDoNotRetry("Refused").build();
         Steps steps = Workflow.newActivityStub(Steps.class, ActivityOptions.newBuilder()
                 .setStartToCloseTimeout(Duration.ofSeconds(30))

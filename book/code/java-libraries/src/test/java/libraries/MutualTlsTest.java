@@ -49,6 +49,37 @@ class MutualTlsTest {
 
     @Test
     void itDemandsATrustedCertificateAndLoadsARenewedOne() throws Exception {
+        Runnable reload = startReloading();
+        assertEquals("payments", call(as("orders")));
+        assertThrows(StatusRuntimeException.class, () -> call(anonymous()));
+        issue("images");
+        assertThrows(StatusRuntimeException.class, () -> call(as("images")));
+
+        issue("payments");
+        issue("orders");
+        reload.run();
+        assertEquals("payments", call(as("orders")));
+    }
+
+    @Test
+    void aRenewalCanBeMissedUntilTheKeysFileChangesToo() throws Exception {
+        Runnable reload = startReloading();
+        // gRPC 1.85 misses the renewal if the two old files were written at the same time.
+        long before = file("payments.key").lastModified();
+        file("payments.pem").setLastModified(before);
+        reload.run(); // the first run always loads the files
+        issue("payments");
+        file("payments.key").setLastModified(before); // as if the renewal had kept the key
+        reload.run();
+        assertThrows(StatusRuntimeException.class, () -> call(as("orders")));
+
+        file("payments.key").setLastModified(before + 60_000);
+        reload.run();
+        assertEquals("payments", call(as("orders")));
+    }
+
+    /** Starts the server, and returns what its timer would run every minute. */
+    private Runnable startReloading() throws Exception {
         var reloads = new ArrayList<Runnable>();
         var timer = new ScheduledThreadPoolExecutor(0) {
             @Override
@@ -60,15 +91,7 @@ class MutualTlsTest {
         };
         start(MutualTls.forPayments(
                 file("payments.pem"), file("payments.key"), file("orders.pem"), timer));
-        assertEquals("payments", call(as("orders")));
-        assertThrows(StatusRuntimeException.class, () -> call(anonymous()));
-        issue("images");
-        assertThrows(StatusRuntimeException.class, () -> call(as("images")));
-
-        issue("payments");
-        issue("orders");
-        reloads.forEach(Runnable::run);
-        assertEquals("payments", call(as("orders")));
+        return () -> reloads.forEach(Runnable::run);
     }
 
     /** Each certificate is its own root, so a caller trusts only the latest one. */
