@@ -14,7 +14,12 @@ final class ClusterMap {
         var refresh = ClusterTopologyRefreshOptions.builder()
                 .enablePeriodicRefresh(Duration.ofSeconds(5))
                 .build();
-        var client = RedisClusterClient.create(seeds);
+        // A refresh waits for every server, even a silent one, until the seeds' timeout.
+        // That is 60 s by default, and is also the timeout of each command.
+        var withTimeout = seeds.stream()
+                .map(seed -> RedisURI.builder(seed).withTimeout(Duration.ofSeconds(2)).build())
+                .toList();
+        var client = RedisClusterClient.create(withTimeout);
         client.setOptions(ClusterClientOptions.builder()
                 .topologyRefreshOptions(refresh)
                 .build());
