@@ -11,6 +11,8 @@ final class ConnectionPool {
         config.setJdbcUrl(jdbcUrl);
         config.setMaximumPoolSize(5); // for each instance of the shop
         config.setConnectionTimeout(1_000); // all times are in milliseconds
+        // That timeout does not end the test of an idle connection, by default up to 5 s.
+        config.setValidationTimeout(500);
         config.setLeakDetectionThreshold(10_000);
         return new HikariDataSource(config);
     }
