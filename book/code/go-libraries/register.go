@@ -9,7 +9,8 @@ import (
 )
 
 // Register keeps key in etcd until ctx ends. If the process dies, etcd deletes
-// the key after ttl seconds. After an error, wait a moment and call it again.
+// the key after ttl seconds. After an error, wait a moment and call it again,
+// unless ctx has ended: then every call fails.
 func Register(
 	ctx context.Context, c *clientv3.Client, key, addr string, ttl int64,
 ) error {

@@ -9,7 +9,8 @@ import redis.clients.jedis.UnifiedJedis;
 final class ReplicatedWrite {
     // SET returns before any replica has the order. WAIT covers only the writes of its
     // own connection, so a pipeline keeps both on one. After its timeout, WAIT throws
-    // nothing and only returns a smaller number.
+    // nothing and only returns a smaller number. Keep that timeout below the socket's,
+    // which is 2 s by default, and above 0, which means for ever.
     static void store(UnifiedJedis redis, String key, String order, Duration timeout)
             throws TimeoutException {
         try (AbstractPipeline pipeline = redis.pipelined()) {
