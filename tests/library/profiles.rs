@@ -1,7 +1,7 @@
-//! Each profile of a real product says where its values come from.
+//! Each profile of a real product says where its values come from, and behaves as `tests/profiles/compare.py` has seen the product behave.
 
 use faultlab::patterns;
-use faultlab::scenario::ProfileInfo;
+use faultlab::scenario::{self, ProfileInfo, RunOptions};
 use serde_json::{Value, json};
 
 /// Collects the strings that an enum of a schema allows.
@@ -60,4 +60,42 @@ fn a_description_that_lags_behind_its_profile_has_mistakes() {
         "it names no known difference",
     ];
     assert_eq!(info.mistakes(), expected);
+}
+
+/// The value of a counter at the end of a run.
+fn counted(counter: &str, pattern: &str, milliseconds: u32, more: &str, seed: u64) -> u64 {
+    let text = format!("title = 'T'\npattern = '{pattern}'\nduration = '{milliseconds}ms'\n{more}");
+    let scenario = scenario::load(patterns::ALL, pattern, &text).unwrap_or_else(|error| panic!("{error}"));
+    scenario.run(&RunOptions { seed: Some(seed), trace: false }).stats.note(counter)
+}
+
+/// The library takes 2.1 s on average, although its timeouts are 1 to 2 s.
+#[test]
+fn hashicorps_election_waits_for_the_slower_survivor() {
+    let file = "config = { profile = 'hashicorp', nodes = 3 }\nworkload.clients = 0\n\
+        fault = [{ at = '8s', crash = { role = 'leader' } }]";
+    let replaced_within =
+        |wait: u32| (0..40).filter(|seed| counted("elections", "raft", 8_000 + wait, file, *seed) == 2).count();
+    assert!(replaced_within(1_500) < 12, "{}", replaced_within(1_500));
+    assert!(replaced_within(3_100) > 34, "{}", replaced_within(3_100));
+}
+
+/// The lease lasts 10 s and an election at least one more, so without that addition the first run would end after the expiry.
+#[test]
+fn a_new_leader_of_etcd_adds_an_election_timeout_to_each_lease() {
+    let file = "config = { profile = 'etcd', instances = 2 }\nworkload.clients = 1\n\
+        fault = [{ at = '8s', crash = 'i1' }, { at = '10s', crash = { role = 'leader' } }]";
+    for seed in 0..10 {
+        assert_eq!(counted("expiries", "registry", 21_850, file, seed), 0, "seed {seed}");
+    }
+    assert_eq!(counted("expiries", "registry", 26_000, file, 0), 1);
+}
+
+#[test]
+fn a_grpc_server_keeps_a_deadline_without_its_caller() {
+    let file = "config.services.api = { profile = 'grpc-go', time = '5s' }\nconfig.calls.profile = 'grpc-go'\n\
+        workload = { pace = { rate = '0.1/s', arrivals = 'constant' }, call.timeout = '1s' }\n\
+        fault = [{ at = '500ms', partition = [['c1'], ['api']] }]";
+    assert_eq!(counted("cancelled", "services", 950, file, 0), 0);
+    assert_eq!(counted("cancelled", "services", 1_100, file, 0), 1);
 }

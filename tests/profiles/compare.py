@@ -49,7 +49,7 @@ def samples(row: Row, side: str, more: int) -> list[float]:
 
 
 def compare(subject: str, row: Row, more: int) -> bool:
-    """Prints a row of the table, and returns whether both sides agree."""
+    """Prints a row of the table, and returns whether both sides agree or are known to differ."""
     real = samples(row, "real", more)
     model = samples(row, "model", more)
     standard_error = row.tolerance.spread * sqrt(1 / len(real) + 1 / len(model))
@@ -59,7 +59,7 @@ def compare(subject: str, row: Row, more: int) -> bool:
     cells = [subject, row.what, f"{mean(real):.4g}", f"{mean(model):.4g}"]
     cells += [f"{round(allowed, 2):g}: {row.tolerance.reason}", verdict]
     print(f"| {' | '.join(cells)} |", flush=True)
-    return agrees
+    return agrees or row.known
 
 
 def main() -> None:

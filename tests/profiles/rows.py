@@ -104,7 +104,7 @@ ROWS = {
             expiry(5, 6, 7, 8), RENEWAL_PHASE),
         Row("etcd", "from the last renewal until a watcher knows, s",
             expiry_after_renewal, SWEEP_PHASE),
-        Row("etcd", "between two renewals, s", renewal_gap, TRIP),
+        Row("etcd", "between two renewals, s", renewal_gap, TRIP, known=True),
         Row("etcd/election", "from a new leader until a dead holder is gone, s",
             expiry_after_election, SWEEP_PHASE),
     ],

@@ -332,6 +332,8 @@ impl Timer {
     pub(crate) const REDELIVER: Self = Self::Repeat;
     /// An instance begins the next request of its own load.
     pub(crate) const OWN_LOAD: Self = Self::Heal;
+    /// The deadline of a request has passed at the instance that serves it.
+    pub(crate) const DEADLINE: Self = Self::Unanswered;
     /// A controller has missed the primary of its database for long enough.
     pub(crate) const FAILOVER: Self = Self::Break;
     /// Added to the route of [`Again`](Self::Again): a call may have waited long enough for a connection.

@@ -39,6 +39,12 @@ impl Instance {
                 return self.dismiss(&job, Status::Refused, ctx);
             }
         }
+        if self.options.keeps_deadlines && left != Span::MAX {
+            if self.deadlines.first().is_none_or(|(first, ..)| job.until < *first) {
+                ctx.arm(Timer::DEADLINE, left);
+            }
+            self.deadlines.insert((job.until, from, attempt));
+        }
         if delay.is_zero() {
             return self.enqueue(job, ctx);
         }
@@ -74,6 +80,17 @@ impl Instance {
             }
             self.delayed.pop_front();
             self.enqueue(job, ctx);
+        }
+    }
+
+    /// Cancels the requests whose deadline has passed. Their callers' own cancellations may be lost or late.
+    pub(super) fn cancel_late(&mut self, ctx: &mut Context<Msg>) {
+        while let Some((until, from, attempt)) = self.deadlines.first().copied() {
+            if until > ctx.steady() {
+                return ctx.arm(Timer::DEADLINE, until.since(ctx.steady()));
+            }
+            self.deadlines.pop_first();
+            self.cancel(from, attempt, ctx);
         }
     }
 

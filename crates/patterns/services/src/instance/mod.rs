@@ -31,7 +31,7 @@ use super::context::Aside;
 use super::events::NodeEvent;
 use super::fixed::Fixed;
 use super::healing::{Talk, Told};
-use super::message::{Asked, Failure, Installed, Msg, Status, Timer};
+use super::message::{Asked, Attempt, Failure, Installed, Msg, Status, Timer};
 use super::slab::{Slab, SlabKey};
 use super::{DROPPED_LATE, OWN_FAILURES};
 use faultlab_core::actor::{Actor, Condition, Context, StateLines};
@@ -39,7 +39,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Share};
 use faultlab_policy::serving::{Bulkhead, Next, Queue, Usage};
 use processor::Processor;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 pub use admission::Admission;
 pub use backlog::Backlog;
@@ -89,6 +89,8 @@ pub struct Instance {
     queue: Queue<Job>,
     /// The requests in a leaky bucket, each with the time of its turn.
     delayed: VecDeque<(LocalTime, Job)>,
+    /// The requests that it will cancel by itself, the most urgent first.
+    deadlines: BTreeSet<(LocalTime, NodeId, Attempt)>,
     /// By endpoint.
     bulkheads: Vec<Option<Bulkhead>>,
     processor: Option<Box<Processor>>,
@@ -130,6 +132,7 @@ impl Instance {
             busy: 0,
             queue,
             delayed: VecDeque::new(),
+            deadlines: BTreeSet::new(),
             bulkheads: Vec::new(),
             processor: None,
             backlog: None,
@@ -368,6 +371,7 @@ impl Instance {
     /// Tells the caller how its request ended.
     fn reply(&mut self, job: &Job, status: Status, ctx: &mut Context<Msg>) {
         self.books.went(ctx.steady(), status);
+        self.deadlines.remove(&(job.until, job.from, job.attempt));
         if job.from == ctx.id() {
             if job.attempt == own_load::ATTEMPT && status != Status::Ok {
                 ctx.count(OWN_FAILURES, 1);
@@ -448,6 +452,7 @@ impl Actor<Msg> for Instance {
             Timer::Work(place) => self.worked(place, ctx),
             Timer::PROCESSOR => self.computed(ctx),
             Timer::LEAK => self.leak(ctx),
+            Timer::DEADLINE => self.cancel_late(ctx),
             Timer::REDELIVER => self.backlog.iter_mut().for_each(|backlog| backlog.redeliver(ctx)),
             Timer::OWN_LOAD => self.begin_own_request(ctx),
             Timer::Phase => self.change_phase(ctx),

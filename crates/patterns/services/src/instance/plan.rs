@@ -86,6 +86,8 @@ pub(crate) struct Options {
     pub(crate) bulkheads: Vec<Option<u32>>,
     /// Whether it goes on with a request that its caller has cancelled.
     pub(crate) ignores_cancel: bool,
+    /// Whether it cancels a request by itself when the caller's time is up, as a gRPC server does.
+    pub(crate) keeps_deadlines: bool,
     pub(crate) one_of: Vec<Vec<Alternative>>,
     /// The routes and endpoints that one operation may ask more than once. Each of these requests draws its own shares.
     pub(crate) forks: Vec<(u32, u32)>,

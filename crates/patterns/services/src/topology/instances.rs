@@ -5,7 +5,7 @@ use super::ways::Ways;
 use crate::calls::Calls;
 use crate::config::calls::Stage;
 use crate::config::operations::ScaleOn;
-use crate::config::{Order, Service};
+use crate::config::{Order, Service, ServiceProfile};
 use crate::fixed::Fixed;
 use crate::instance::{self, Admission, Answers, Delivery, Flaw, Instance, Options, Step};
 use crate::mesh;
@@ -104,6 +104,7 @@ fn options(table: &Service) -> Options {
         waits: waits.map(|wait| wait.map(|wait| wait.distribution().clone())).collect(),
         bulkheads: bulkheads.collect(),
         ignores_cancel: !table.cancellable,
+        keeps_deadlines: table.cancellable && table.profile == Some(ServiceProfile::GrpcGo),
         cpu_limit: table.cpu_limit,
         most_requests: table.memory.map(|memory| memory.0.requests()),
         is_supervised: table.is_supervised(),

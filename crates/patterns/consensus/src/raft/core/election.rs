@@ -13,7 +13,7 @@ use super::leader::Leader;
 use super::log::{Content, Position, Term};
 use super::message::{CoreTimer, Message};
 use super::slots::Slots;
-use super::{Core, Reads, Role, StateMachine};
+use super::{Core, Reads, Role, StateMachine, Watch};
 use crate::raft::counters::{CANDIDACIES, ELECTIONS, PRE_VOTES};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::NodeId;
@@ -23,6 +23,11 @@ impl<S: StateMachine> Core<S> {
     pub(super) fn on_election_timeout(&mut self, ctx: &mut Context<Message<S>>) {
         if self.leads() {
             return;
+        }
+        if let (Watch::Polling { heard }, Role::Follower { leader: Some(_), .. }) = (self.watch, &self.role)
+            && ctx.steady().since(heard) < self.settings.election_timeout.min
+        {
+            return self.await_leader(ctx);
         }
         // A server without a vote only forgets the silent leader, so that it sends no clients there.
         if !self.may_lead() {
@@ -205,7 +210,7 @@ impl<S: StateMachine> Core<S> {
         let recent = |heard| ctx.clock().since(heard) < self.settings.election_timeout.min;
         match self.role {
             Role::Leader(_) => true,
-            Role::Follower { leader: Some(_), heard } => recent(heard),
+            Role::Follower { leader: Some(_), heard } => self.watch != Watch::Restarting || recent(heard),
             // A server that restarted does not know when it last heard from a leader. If reads depend on leases, assume
             // the worst.
             Role::Follower { .. } => self.settings.reads == Reads::Lease && recent(self.started),

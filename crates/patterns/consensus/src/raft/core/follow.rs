@@ -7,7 +7,7 @@ use super::bugs::Bug;
 use super::disk::RaftWrite;
 use super::log::{Entries, Entry, Index, Position, Term};
 use super::message::{Appending, Message};
-use super::{Core, Role, StateMachine};
+use super::{Core, Role, StateMachine, Watch};
 use crate::raft::counters::{APPENDS_EARLY, LOG_TRUNCATIONS};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::NodeId;
@@ -32,7 +32,10 @@ impl<S: StateMachine> Core<S> {
             // A new leader, perhaps of a later term, perhaps one that this server wanted to be.
             _ => self.follow(term, Some(from), ctx),
         }
-        self.await_leader(ctx);
+        match &mut self.watch {
+            Watch::Restarting => self.await_leader(ctx),
+            Watch::Polling { heard } => *heard = ctx.steady(),
+        }
         true
     }
 

@@ -115,6 +115,15 @@ enum Role<S: StateMachine> {
     Leader(Box<Leader<S::Query>>),
 }
 
+/// How a follower notices that its leader is gone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Watch {
+    /// Each message of the leader restarts the election timeout, as in the paper.
+    Restarting,
+    /// The timeout runs on, and at each of its ends the follower looks how long ago it has `heard` a leader, by its steady clock.
+    Polling { heard: LocalTime },
+}
+
 /// One server's part in the consensus.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Core<S: StateMachine> {
@@ -137,6 +146,7 @@ pub struct Core<S: StateMachine> {
     replica: Replica<S>,
     /// Entries of the current leader's that came before their time.
     early: Early<S::Command>,
+    watch: Watch,
 }
 
 impl<S: StateMachine> Core<S> {
@@ -164,7 +174,15 @@ impl<S: StateMachine> Core<S> {
             applied: 0,
             replica: Replica::new(machine),
             early: Early::default(),
+            watch: Watch::Restarting,
         }
+    }
+
+    /// The same with the followers of HashiCorp's library. They notice a lost leader only when a timer that runs on fires, and refuse
+    /// votes until then. So an election waits for the slowest server of a majority, and not for the quickest.
+    #[doc(hidden)]
+    pub fn polling_for_leader(self) -> Self {
+        Self { watch: Watch::Polling { heard: LocalTime::default() }, ..self }
     }
 
     /// The same, where only `voters` take part in the beginning, and the others stand by until they are added.

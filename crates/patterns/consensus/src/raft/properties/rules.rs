@@ -28,7 +28,8 @@ const HEARTBEAT: Timer = Timer::Raft(CoreTimer::Heartbeat);
 
 pub(crate) fn monitor(config: &Config) -> Lookahead<Msg> {
     let servers = config.nodes;
-    Lookahead::new(vec![SERVERS, CLIENTS], move |fork, node| {
+    let polls = config.polls_for_leader();
+    Lookahead::new(vec![SERVERS, CLIENTS], move |mut fork, node| {
         if fork.actor::<Client>(node).is_some() {
             return client_retries(fork, node, servers);
         }
@@ -40,7 +41,12 @@ pub(crate) fn monitor(config: &Config) -> Lookahead<Msg> {
         ignores_earlier_terms(fork.clone(), node, peer)?;
         adopts_later_terms(&fork, node, peer)?;
         votes(fork.clone(), node, peer)?;
-        follows(fork.clone(), node, peer)?;
+        follows(fork.clone(), node, peer, polls)?;
+        if polls && !core(&fork, node).leads() {
+            // Its timer would find that the leader was heard a moment ago. A later term makes it forget that leader.
+            let term = disk(&fork, node).term + 1;
+            fork.send(peer, node, Msg::Raft(Message::Vote { term, granted: false, pre: false }));
+        }
         leads(fork, node)
     })
 }
@@ -103,7 +109,7 @@ fn votes(mut fork: Fork<Msg>, node: NodeId, peer: NodeId) -> Ruling {
     fork.demand(output.armed(ELECTION).is_some(), &SERVERS, node, "not restart its timeout when it votes")
 }
 
-fn follows(mut fork: Fork<Msg>, node: NodeId, peer: NodeId) -> Ruling {
+fn follows(mut fork: Fork<Msg>, node: NodeId, peer: NodeId, polls: bool) -> Ruling {
     let term = disk(&fork, node).term + 1;
     let last = disk(&fork, node).last();
     let index = last.index + 1;
@@ -116,6 +122,11 @@ fn follows(mut fork: Fork<Msg>, node: NodeId, peer: NodeId) -> Ruling {
     fork.demand(core(&fork, node).commit() >= index, &SERVERS, node, "not commit what its leader has committed")?;
     let output = fork.send(peer, node, Msg::Raft(append(term, Position { term, index: index + 1 })));
     fork.demand(answer(&output, peer).is_some(), &SERVERS, node, "not answer an append that leaves a gap")?;
+    if polls {
+        let output = fork.fire(node, ELECTION);
+        let waits = output.armed(ELECTION).is_some() && core(&fork, node).leader_hint() == Some(peer);
+        return fork.demand(waits, &SERVERS, node, "give up a leader that it has just heard");
+    }
     fork.demand(output.armed(ELECTION).is_some(), &SERVERS, node, "not restart its timeout when it hears its leader")
 }
 

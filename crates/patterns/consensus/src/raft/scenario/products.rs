@@ -64,6 +64,8 @@ fn hashicorp() -> ProfileInfo {
         .value("max_inflight", "net_transport.go", "DefaultMaxRPCsInFlight")
         .value("snapshot_after", "config.go", "SnapshotThreshold")
         .value("snapshot_keep", "config.go", "TrailingLogs")
+        .rule("A follower notices a lost leader only when its timer fires, which heartbeats do not restart.", "raft.go")
+        .rule("It refuses votes until then, so an election waits for the slowest server of a majority.", "raft.go")
         .assumed("reads", "the application calls VerifyLeader; for Consul's default mode write \"lease\"")
         .assumed("follower_reads", "only the leader verifies")
         .assumed("request_timeout", "clients belong to the application")

@@ -27,6 +27,11 @@ impl Config {
             Some(Profile::Hashicorp) => hashicorp(),
         }
     }
+
+    /// Whether its followers are those of [`Core::polling_for_leader`](crate::raft::Core::polling_for_leader).
+    pub(crate) fn polls_for_leader(&self) -> bool {
+        self.profile == Some(Profile::Hashicorp)
+    }
 }
 
 fn etcd() -> Config {

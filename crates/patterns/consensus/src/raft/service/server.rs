@@ -241,7 +241,10 @@ pub struct Server {
 impl Server {
     /// One of `servers`, with an empty store. The last of them may have to stand by.
     pub fn new(servers: impl IntoIterator<Item = NodeId>, config: &Config) -> Self {
-        let core = Core::new(servers, Store::default(), config.settings());
+        let mut core = Core::new(servers, Store::default(), config.settings());
+        if config.polls_for_leader() {
+            core = core.polling_for_leader();
+        }
         let voters: Vec<NodeId> = core.members()[..config.voters()].to_vec();
         Self { core: core.beginning_with(voters) }
     }

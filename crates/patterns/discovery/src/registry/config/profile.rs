@@ -37,6 +37,16 @@ impl Config {
     pub(crate) fn notices_exits(&self) -> bool {
         self.profile == Some(Profile::Nacos)
     }
+
+    /// Whether its followers are those of HashiCorp's raft library.
+    pub(crate) fn polls_for_leader(&self) -> bool {
+        self.profile == Some(Profile::Consul)
+    }
+
+    /// What a new leader adds to every lease besides its full length, so that the holder has time to find that leader.
+    pub(crate) fn grace_after_election(&self) -> Span {
+        if self.profile == Some(Profile::Etcd) { self.election_timeout.min } else { Span::ZERO }
+    }
 }
 
 fn etcd() -> Config {

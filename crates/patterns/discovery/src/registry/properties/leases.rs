@@ -74,7 +74,8 @@ struct Seen {
 
 impl Bounds {
     pub(super) fn new(config: &Config) -> Self {
-        let commit = config.sweep.times(2) + config.slack() + config.election_timeout.max;
+        let commit =
+            config.sweep.times(2) + config.slack() + config.election_timeout.max + config.grace_after_election();
         let (period, renew_every) = (config.preserve_window, config.renew_every());
         Self {
             shared: config.registry == Registry::Raft,

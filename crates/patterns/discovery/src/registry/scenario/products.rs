@@ -28,10 +28,13 @@ fn etcd() -> ProfileInfo {
         )
         .value("sweep", "server/lease/lessor.go", "runLoop")
         .unset("renew", "client/v3/lease.go", "a keepalive after a third of the lease")
-        .rule("A new leader restarts all leases.", "server/lease/lessor.go")
+        .rule("A new leader restarts all leases, and adds an election timeout to them.", "server/lease/lessor.go")
         .read("zeromicro/go-zero", "commit 11f2109 of 2026-08-15")
         .value("lease", "core/discov/clients.go", "TimeToLive")
         .assumed("discovery", "clients watch a prefix")
+        .difference(
+            "Keepalives are on time. etcd's client looks every 500 ms, so it renews a lease of 10 s every 3.5 s.",
+        )
         .difference("A watch is a series of messages that may be lost, and not a stream over TCP.")
         .difference("Leases use a clock that can be set. etcd uses one that cannot.")
         .difference(

@@ -124,7 +124,10 @@ impl Server {
     pub fn new(servers: &Arc<[NodeId]>, config: &Arc<Config>) -> Self {
         let catalog = Catalog::new(config.retention, config.bug);
         let hold = match config.registry {
-            Kind::Raft => Hold::Log(Box::new(Core::new(servers.iter().copied(), catalog, config.core()))),
+            Kind::Raft => {
+                let core = Core::new(servers.iter().copied(), catalog, config.core());
+                Hold::Log(Box::new(if config.polls_for_leader() { core.polling_for_leader() } else { core }))
+            }
             Kind::Single | Kind::Peers => Hold::Local(catalog),
         };
         let counts = |threshold| Preservation::new(threshold, config.preserve_window, config.renew_every(), config.bug);

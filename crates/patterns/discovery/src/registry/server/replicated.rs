@@ -55,7 +55,7 @@ impl Server {
     /// etcd does the same (`lessor.Promote`).
     fn leadership_changed(&mut self, ctx: &mut Context<Msg>) {
         if self.leads.is_some() && !self.planted(Bug::NewLeaderTrustsOldLeases) {
-            self.leases.extend_all(ctx.clock());
+            self.leases.extend_all(ctx.clock() + self.config.grace_after_election());
         }
     }
 

@@ -35,6 +35,10 @@ pub(super) fn all() -> Vec<ProfileInfo> {
             .read("grpc/grpc-go", GRPC_GO)
             .value("queue", "server.go", "MaxConcurrentStreams: no limit")
             .assumed("blocking", GOROUTINES)
+            .rule(
+                "A request is cancelled when its caller's time is up, even if no message says so.",
+                "internal/transport/http2_server.go",
+            )
             .difference("A cancelled request stops at once. A real handler stops when it next looks at its context.")
             .difference(WITH_CORES),
         server("tomcat", ServiceProfile::Tomcat)
