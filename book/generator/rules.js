@@ -14,6 +14,9 @@ import { groupBy } from './text.js';
 /** Their subjects need special hardware, so a program over sockets would only be another simulation. */
 const WITHOUT_DEMO = ['quantum-networks', 'spiking-networks'];
 
+/** In Go and Java these are whole servers or frameworks, and not libraries that a few lines could call. */
+const WITHOUT_LIBRARY = [...WITHOUT_DEMO, 'byzantine-agreement', 'federated-learning', 'proof-of-work', 'tcc'];
+
 /** The written words that a page shows. Headings, code and the labels inside pictures do not count. @param {Page} page */
 export function countWords(page) {
   const figures = figuresOf(page.markdown);
@@ -52,6 +55,7 @@ export function mistakesOf(page) {
       'a figure of runs with "cures"': figures.some(({ cures }) => cures?.length),
       'a block of code': page.markdown.includes('```code\n'),
       'a block "demo"': page.markdown.includes('```demo\n') || WITHOUT_DEMO.includes(page.id),
+      'code that calls a library': /"book\/code\/(go|java)-libraries\//.test(page.markdown) || WITHOUT_LIBRARY.includes(page.id),
       'a "story"': page.story,
       '"properties"': page.properties.length,
       'a [[practice]]': page.practice.length,
