@@ -19,8 +19,12 @@ final class FencedPoints {
                     .sql("UPDATE customers SET points = ? WHERE id = ? AND token = ?")
                     .params(change.applyAsInt(points.get()), id, token).update() == 1;
         } finally {
-            if (lock.isHeldByCurrentThread()) {
+            // Do not ask isHeldByCurrentThread() first. It throws after an interrupt, and
+            // without unlock() the watchdog extends the lock until the process ends.
+            try {
                 lock.unlock();
+            } catch (IllegalMonitorStateException lost) {
+                // The lock is gone already.
             }
         }
     }

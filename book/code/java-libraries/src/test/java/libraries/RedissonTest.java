@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -91,10 +93,25 @@ class RedissonTest {
     }
 
     @Test
+    void anInterruptedPayoutFreesItsLock() throws Exception {
+        RLock lock = redis.getLock("interrupted");
+        Runnable cancelled = () -> Thread.currentThread().interrupt();
+        assertFreedAfter(lock, () -> Payout.run(lock, List.of(cancelled)));
+    }
+
+    @Test
+    void anInterruptedUpdateFreesItsLock() throws Exception {
+        RFencedLock lock = redis.getFencedLock("points:3");
+        JdbcClient db = customers();
+        assertFreedAfter(lock, () -> FencedPoints.update(lock, db, 1, points -> {
+            Thread.currentThread().interrupt();
+            throw new CancellationException();
+        }));
+    }
+
+    @Test
     void onlyTheStorageStopsAFormerHolder() {
-        var db = JdbcClient.create(Servers.database("""
-                CREATE TABLE customers (id int, points int, token bigint);
-                INSERT INTO customers VALUES (1, 0, 0)"""));
+        JdbcClient db = customers();
         RFencedLock lock = redis.getFencedLock("points:1");
         assertFalse(FencedPoints.update(lock, db, 1, points -> {
             lock.forceUnlock(); // as if the lease had expired during a pause
@@ -111,6 +128,20 @@ class RedissonTest {
         long former = lock.tryLockAndGetToken(0, 300, MILLISECONDS);
         assertTrue(inOtherThread(() -> redis.getFencedLock("points:2").lockAndGetToken() > former));
         assertFalse(Thread.interrupted());
+    }
+
+    private static JdbcClient customers() {
+        return JdbcClient.create(Servers.database("""
+                CREATE TABLE customers (id int, points int, token bigint);
+                INSERT INTO customers VALUES (1, 0, 0)"""));
+    }
+
+    /** The job may throw or not, because Redis may answer before Redisson sees the interrupt. */
+    private static void assertFreedAfter(RLock lock, Runnable job) throws Exception {
+        var worker = new Thread(new FutureTask<>(job, null));
+        worker.start();
+        worker.join();
+        Await.until(() -> !lock.isLocked());
     }
 
     /** A lock belongs to a thread, so another thread plays the other worker. */
