@@ -18,7 +18,12 @@ func Pay(ctx context.Context, client *http.Client, url, key, payment string) err
 		return err
 	}
 	request.Header.Set("Idempotency-Key", key)
-	reply, err := client.Do(request)
+	// By default a 302 is followed with a GET, whose 200 would pass for a payment.
+	direct := *client
+	direct.CheckRedirect = func(*http.Request, []*http.Request) error {
+		return http.ErrUseLastResponse
+	}
+	reply, err := direct.Do(request)
 	if err != nil {
 		return fmt.Errorf("the outcome is unknown, retry with the same key: %w", err)
 	}

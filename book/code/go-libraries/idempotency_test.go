@@ -42,3 +42,21 @@ func TestTheTransportRepeatsAPaymentThatHasAKey(t *testing.T) {
 		equal(t, "their keys", <-keys+" "+<-keys, "k1 k1")
 	})
 }
+
+func TestARedirectIsNoPayment(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		pages := http.NewServeMux()
+		pages.Handle("POST /payments", http.RedirectHandler("/login", http.StatusFound))
+		pages.HandleFunc("GET /login", func(http.ResponseWriter, *http.Request) {})
+		listener := serveInMemory(t, &http.Server{Handler: pages})
+		client := &http.Client{Transport: &http.Transport{DialContext: listener.dial}}
+		const address = "http://pipe/payments"
+
+		err := Pay(t.Context(), client, address, "k1", "$10")
+		equal(t, "the payment fails", err != nil, true)
+
+		reply := must(client.Post(address, "text/plain", strings.NewReader("$10")))
+		defer reply.Body.Close()
+		equal(t, "the status of a plain POST", reply.StatusCode, http.StatusOK)
+	})
+}

@@ -15,8 +15,11 @@ record Payments(JdbcClient db, TransactionOperations transaction) {
             if (inserted == 0) {
                 return; // an earlier attempt has made this payment
             }
-            db.sql("UPDATE accounts SET balance = balance - ? WHERE id = ?")
+            int charged = db.sql("UPDATE accounts SET balance = balance - ? WHERE id = ?")
                     .params(dollars, account).update();
+            if (charged == 0) { // no error in SQL, so throw to roll the key back
+                throw new IllegalArgumentException("no account " + account);
+            }
         });
     }
 }

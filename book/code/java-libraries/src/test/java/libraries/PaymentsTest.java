@@ -29,6 +29,14 @@ class PaymentsTest {
         assertEquals(90, balanceAfterRetries(transaction));
     }
 
+    @Test
+    void anUnknownAccountIsAnErrorAndLeavesNoKey() {
+        var transaction = new TransactionTemplate(new JdbcTransactionManager(database));
+        var payments = new Payments(db, transaction);
+        assertThrows(IllegalArgumentException.class, () -> payments.charge("k1", 2, 10));
+        assertEquals(0, db.sql("SELECT count(*) FROM payments").query(Integer.class).single());
+    }
+
     private int balanceAfterRetries(TransactionOperations transaction) {
         var payments = new Payments(db, transaction);
         assertThrows(DataAccessException.class, () -> payments.charge("k1", 1, 10));
