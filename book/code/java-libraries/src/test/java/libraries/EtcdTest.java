@@ -16,7 +16,10 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.support.Observers;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,8 +50,9 @@ class EtcdTest {
             Process n2 = cluster.startEtcd(ports).get(1);
             try (var n1 = Client.builder().endpoints(Processes.url(ports[0])).build()) {
                 KV prices = n1.getKVClient();
-                prices.put(bytes("prices/ticket"), bytes("1")).get();
-                assertEquals(Optional.of("1"), PriceReads.price(prices, "ticket", false));
+                despiteElections(() -> prices.put(bytes("prices/ticket"), bytes("1")).get());
+                var fresh = despiteElections(() -> PriceReads.price(prices, "ticket", false));
+                assertEquals(Optional.of("1"), fresh);
                 n2.destroyForcibly().waitFor();
                 assertFalse(GetOption.DEFAULT.isSerializable());
                 assertEquals(Optional.of("1"), PriceReads.price(prices, "ticket", true));
@@ -100,6 +104,17 @@ class EtcdTest {
             assertEquals(Optional.empty(), read(plain));
         } finally {
             instance.cancel(true);
+        }
+    }
+
+    /** On a busy machine heartbeats come late, and a call fails during the election. */
+    private static <T> T despiteElections(Callable<T> call) throws Exception {
+        while (true) {
+            try {
+                return call.call();
+            } catch (ExecutionException | TimeoutException noLeader) {
+                Thread.sleep(100); // JUnit's timeout ends the loop
+            }
         }
     }
 
