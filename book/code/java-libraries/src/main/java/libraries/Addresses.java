@@ -15,6 +15,7 @@ final class Addresses {
 
     // Only a read-only transaction goes to the replica, and it goes there however far
     // the replica lags. So a customer who has just saved needs one that is not read-only.
+    // Inside an outer read-only transaction, this joins it and still reads the replica.
     static String read(DataSource routed, int customer, boolean hasJustSaved) {
         var transaction = new TransactionTemplate(new JdbcTransactionManager(routed));
         transaction.setReadOnly(!hasJustSaved);

@@ -9,6 +9,7 @@ final class Hedging {
     // The default policy, pick_first, sends the copy of a late call to the same slow
     // instance. Only round_robin lets another one answer. Hedge only the methods
     // that are safe to run twice.
+    // There is no budget here, so if all instances are slow, their load doubles.
     static ManagedChannel toPrices(ManagedChannelBuilder<?> channel) {
         var hedging = Map.of(
                 "maxAttempts", 2,

@@ -6,6 +6,7 @@ import org.redisson.api.RLock;
 final class Payout {
     // Pass no lease time: with one, Redisson does not extend the lock, and it can expire
     // during the job. Nor does Redisson stop a job that has lost its lock, so ask it.
+    // This can still return true although the lock was lost during the last step.
     static boolean run(RLock lock, List<Runnable> steps) {
         if (!lock.tryLock()) {
             return false; // the other worker is paying

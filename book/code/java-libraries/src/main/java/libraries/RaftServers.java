@@ -16,6 +16,7 @@ import org.apache.ratis.statemachine.StateMachine;
 final class RaftServers {
     // By default Ratis keeps its log in /tmp/raft-server, which a reboot may empty. The
     // default option, FORMAT, works only once: a restart fails, because the log exists.
+    // After a lost disk, never reuse the ID: the server has forgotten its votes and log.
     static RaftServer start(RaftPeerId self, RaftGroup group, StateMachine settings,
             RaftProperties properties, File disk) throws IOException {
         RaftServerConfigKeys.setStorageDir(properties, List.of(disk));
