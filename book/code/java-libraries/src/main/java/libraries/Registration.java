@@ -5,6 +5,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.support.Observers;
 import java.util.concurrent.CompletableFuture;
@@ -22,15 +25,23 @@ final class Registration {
             throws InterruptedException {
         while (true) {
             try {
-                long lease = etcd.getLeaseClient().grant(10).get(5, SECONDS).getID();
-                var leased = PutOption.builder().withLeaseId(lease).build();
-                etcd.getKVClient().put(key, address, leased).get(5, SECONDS);
+                var lease = etcd.getLeaseClient().grant(10).get(5, SECONDS);
+                var leased = PutOption.builder().withLeaseId(lease.getID()).build();
+                // A put that has timed out can arrive after the next one, and tie the key
+                // to a lease that nobody renews. So it must find the key unchanged.
+                long granted = lease.getHeader().getRevision();
+                var put = etcd.getKVClient().txn()
+                        .If(new Cmp(key, Cmp.Op.LESS, CmpTarget.modRevision(granted + 1)))
+                        .Then(Op.put(key, address, leased));
+                if (!put.commit().get(5, SECONDS).isSucceeded()) {
+                    continue;
+                }
                 var ended = new CompletableFuture<Void>();
                 var observer = Observers.<LeaseKeepAliveResponse>builder()
                         .onError(ended::completeExceptionally)
                         .onCompleted(() -> ended.complete(null))
                         .build();
-                var renewal = etcd.getLeaseClient().keepAlive(lease, observer);
+                var renewal = etcd.getLeaseClient().keepAlive(lease.getID(), observer);
                 try (renewal) {
                     ended.get();
                 }

@@ -3,6 +3,7 @@ package libraries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,13 +33,15 @@ class EtcdTest {
     @AutoClose
     private static Client etcd;
     private static KV store;
+    private static String url;
 
     @BeforeAll
     static void startEtcd(@TempDir Path folder) throws Exception {
         int port = Processes.freePorts(1)[0];
         servers = new Processes(folder);
         servers.startEtcd(port);
-        etcd = Client.builder().endpoints(Processes.url(port)).build();
+        url = Processes.url(port);
+        etcd = Client.builder().endpoints(url).build();
         store = etcd.getKVClient();
         store.get(bytes("connect")).get();
     }
@@ -107,6 +110,27 @@ class EtcdTest {
         }
     }
 
+    @Test
+    void aLateWriteDoesNotTieTheKeyToAnAbandonedLease() throws Exception {
+        ByteSequence key = bytes("instances/i3");
+        store.put(key, bytes("from before a restart")).get();
+        var late = new LateWrite();
+        try (var client = Client.builder().endpoints(url).interceptor(late).build()) {
+            var instance = new FutureTask<>(() -> {
+                Registration.keep(client, key, bytes("a3"));
+                return null;
+            });
+            new Thread(instance).start();
+            try {
+                Await.until(() -> leaseOf(key) != 0);
+                late.deliver();
+                assertNotEquals(late.lease(), leaseOf(key));
+            } finally {
+                instance.cancel(true);
+            }
+        }
+    }
+
     /** On a busy machine heartbeats come late, and a call fails during the election. */
     private static <T> T despiteElections(Callable<T> call) throws Exception {
         while (true) {
@@ -126,6 +150,10 @@ class EtcdTest {
 
     private static Optional<KeyValue> read(ByteSequence key) throws Exception {
         return store.get(key).get().getKvs().stream().findFirst();
+    }
+
+    private static long leaseOf(ByteSequence key) throws Exception {
+        return read(key).map(KeyValue::getLease).orElse(0L);
     }
 
     private static ByteSequence bytes(String text) {
