@@ -9,10 +9,15 @@ record Payments(JdbcClient db, TransactionOperations transaction) {
     void charge(String key, int account, int dollars) {
         transaction.executeWithoutResult(status -> {
             int inserted = db.sql("""
-                    INSERT INTO payments (account, key) VALUES (?, ?)
+                    INSERT INTO payments (account, key, dollars) VALUES (?, ?, ?)
                     ON CONFLICT (account, key) DO NOTHING""")
-                    .params(account, key).update();
+                    .params(account, key, dollars).update();
             if (inserted == 0) {
+                int paid = db.sql("SELECT dollars FROM payments WHERE account = ? AND key = ?")
+                        .params(account, key).query(Integer.class).single();
+                if (paid != dollars) {
+                    throw new IllegalArgumentException(key + " belongs to another payment");
+                }
                 return; // an earlier attempt has made this payment
             }
             int charged = db.sql("UPDATE accounts SET balance = balance - ? WHERE id = ?")

@@ -13,7 +13,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 class PaymentsTest {
     private final DataSource database = Servers.database("""
-            CREATE TABLE payments (account int, key text, PRIMARY KEY (account, key));
+            CREATE TABLE payments (account int, key text, dollars int, PRIMARY KEY (account, key));
             CREATE TABLE accounts (id int, balance int CHECK (balance >= 0));
             INSERT INTO accounts VALUES (1, 0)""");
     private final JdbcClient db = JdbcClient.create(database);
@@ -35,6 +35,16 @@ class PaymentsTest {
         var payments = new Payments(db, transaction);
         assertThrows(IllegalArgumentException.class, () -> payments.charge("k1", 2, 10));
         assertEquals(0, db.sql("SELECT count(*) FROM payments").query(Integer.class).single());
+    }
+
+    @Test
+    void aKeyThatIsReusedForAnotherAmountIsRejected() {
+        var transaction = new TransactionTemplate(new JdbcTransactionManager(database));
+        var payments = new Payments(db, transaction);
+        db.sql("UPDATE accounts SET balance = 100").update();
+        payments.charge("k7", 1, 10);
+        assertThrows(IllegalArgumentException.class, () -> payments.charge("k7", 1, 25));
+        assertEquals(90, db.sql("SELECT balance FROM accounts").query(Integer.class).single());
     }
 
     private int balanceAfterRetries(TransactionOperations transaction) {
