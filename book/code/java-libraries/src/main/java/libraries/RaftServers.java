@@ -40,6 +40,9 @@ final class RaftServers {
         // Off by default. Your state machine must also implement takeSnapshot().
         Snapshot.setAutoTriggerEnabled(properties, true);
         Snapshot.setAutoTriggerThreshold(properties, 100_000); // entries
+        // By default every snapshot stays, until the disk is full. SimpleStateMachineStorage
+        // deletes old ones only if takeSnapshot() also saves each one's MD5 file.
+        Snapshot.setRetentionFileNum(properties, 3);
         return properties;
     }
 }

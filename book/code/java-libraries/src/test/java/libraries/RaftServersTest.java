@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -28,8 +29,12 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +119,43 @@ class RaftServersTest {
         assertEquals("1", read(leader));
         stopFollower();
         assertEquals("1", read(leader));
+    }
+
+    @Test
+    void oldSnapshotsAreDeletedOnlyWithARetentionAndMd5Files() throws IOException {
+        assertEquals(5, keptOfFiveSnapshots(new RaftProperties(), true));
+        assertEquals(5, keptOfFiveSnapshots(RaftServers.forProduction(), false));
+        assertEquals(3, keptOfFiveSnapshots(RaftServers.forProduction(), true));
+    }
+
+    /** Cleans up as a server does after each snapshot. */
+    private long keptOfFiveSnapshots(RaftProperties properties, boolean withMd5)
+            throws IOException {
+        try (var disk = RaftStorage.newBuilder()
+                .setDirectory(Files.createTempDirectory(folder.toPath(), "disk").toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(RaftServerConfigKeys.storageFreeSpaceMin(properties))
+                .build()) {
+            disk.initialize();
+            var snapshots = new SimpleStateMachineStorage();
+            snapshots.init(disk);
+            var files = new ArrayList<File>();
+            for (int index = 1; index <= 5; index++) {
+                File file = snapshots.getSnapshotFile(1, index);
+                Files.writeString(file.toPath(), "state");
+                if (withMd5) {
+                    MD5FileUtil.computeAndSaveMd5ForFile(file);
+                }
+                files.add(file);
+            }
+            snapshots.cleanupOldSnapshots(new SnapshotRetentionPolicy() {
+                @Override
+                public int getNumSnapshotsRetained() {
+                    return Snapshot.retentionFileNum(properties);
+                }
+            });
+            return files.stream().filter(File::exists).count();
+        }
     }
 
     /** Returns the leader, once it has committed the value 1. */
