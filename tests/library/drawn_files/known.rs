@@ -250,9 +250,9 @@ fn a_coarse_tick_is_blamed_for_split_votes() {
 
 #[test]
 fn a_coarse_tick_is_blamed_for_late_heartbeats() {
-    let file = "config = { check_quorum = false, profile = 'hashicorp', snapshot_keep = 500, tick = '2s' }\n\
-        workload.pace.rate = '10/s'\nnetwork.duplicate = '0%'\nclock = [{ node = 'all', offset = '10m', drift = '-200ppm' }]";
-    is_explained_by("tick", "raft", "300s", file, Class::Swarm, 12_053_000_009);
+    let file = "config = { check_quorum = false, nodes = 6, election_timeout = '1s..2s', heartbeat = '100ms', tick = '2s' }\n\
+        workload = { clients = 1, pace.rate = '1/s' }\nclock = [{ node = 'all', offset = '10m', drift = '-200ppm' }]";
+    is_explained_by("tick", "raft", "300s", file, Class::Swarm, 112);
 }
 
 #[test]
