@@ -7,7 +7,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 final class FencedPoints {
     // Redisson only hands out the token. Unless the storage checks it, a holder whose
     // lease has expired still overwrites the next holder's points.
-    static boolean update(RFencedLock lock, JdbcClient db, int id, IntUnaryOperator change) {
+    static boolean update(
+            RFencedLock lock, JdbcClient db, int id, IntUnaryOperator change) {
         long token = lock.lockAndGetToken();
         try {
             // The read stores the token, which shuts out all earlier holders.

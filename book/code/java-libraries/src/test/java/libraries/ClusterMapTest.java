@@ -28,12 +28,15 @@ class ClusterMapTest {
             startNode(servers, ports[0], ports[1]);
             Process n2 = startNode(servers, ports[2], ports[3]);
             try (var admin = new Jedis("127.0.0.1", ports[0], 60_000);
+                    var adminOfN2 = new Jedis("127.0.0.1", ports[2], 60_000);
                     var byDefault = RedisClusterClient.create(seeds);
                     var careful = ClusterMap.forCarts(seeds)) {
                 admin.clusterAddSlots(0, 1);
                 admin.sendCommand(CLUSTER, "MEET", "127.0.0.1", "" + ports[2], "" + ports[3]);
                 Await.until(() -> admin.clusterNodes().lines()
                         .filter(node -> node.contains("master")).count() == 2);
+                // A client may take its first map from either server.
+                Await.until(() -> adminOfN2.clusterNodes().contains(" 0-1"));
                 byDefault.connect();
                 Await.until(() -> connects(careful));
                 assertNotNull(careful.getPartitions().getPartitionBySlot(0));
