@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 final class ScalingMetric {
     // Workers that wait for a database use no CPU, so scale on the requests in flight.
     // Give the gauge a function. registry.gauge(name, number) reports that one number,
-    // and holds it only weakly, so it can turn into NaN at a garbage collection.
+    // and holds it only weakly, so the gauge becomes NaN after a garbage collection.
     static void export(MeterRegistry registry, ThreadPoolExecutor workers) {
         Supplier<Number> inFlight =
                 () -> workers.getActiveCount() + workers.getQueue().size();
