@@ -4,8 +4,6 @@
 use super::programs::{FIXTURES, PYTHON, says};
 use super::support::code::{BAD_INPUT, PASSED, UNKNOWN, VIOLATED};
 use super::support::{Place, Ran};
-use std::process::{Command, Stdio};
-use std::time::Duration;
 
 /// A place with the scenario `s.toml`. In it `APP` runs one of the programs of `application.py`.
 fn place(test: &str, more: &str) -> Place {
@@ -236,16 +234,8 @@ fn a_sweep_that_stops_early_claims_nothing_about_its_other_seeds() {
     assert!(!stopped.out.contains("never happened"), "{}", stopped.out);
 
     let place = place("APP say done", "");
-    let mut command = place.command(&["sweep", "s.toml", "--seeds", "100000", "--mix", "calm", "--jobs", "1"]);
-    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    let journal = place.path("out/process/s/sweep/sweep.jsonl");
-    let has_begun = (0..6_000).any(|_| {
-        std::thread::sleep(Duration::from_millis(10));
-        std::fs::read_to_string(&journal).is_ok_and(|text| text.lines().count() > 1)
-    });
-    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
-    let interrupted = Ran::from(child.wait_with_output().unwrap());
-    assert!(has_begun, "{}", interrupted.err);
+    let endless = ["sweep", "s.toml", "--seeds", "100000", "--mix", "calm", "--jobs", "1"];
+    let interrupted = place.interrupt_sweep(&endless, "out/process/s/sweep/sweep.jsonl");
     says(&interrupted.exits(UNKNOWN), "a sweep of programs starts again from its first seed");
 }
 

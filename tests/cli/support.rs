@@ -117,6 +117,27 @@ impl Place {
         Ran::from(self.command(arguments).output().unwrap())
     }
 
+    /// Waits until a file has so many lines, and returns whether that happened within about a minute.
+    pub(crate) fn wait_for_lines(&self, name: &str, lines: usize) -> bool {
+        (0..60_000).any(|_| {
+            std::thread::sleep(std::time::Duration::from_millis(1));
+            fs::read_to_string(self.path(name)).is_ok_and(|text| text.lines().count() >= lines)
+        })
+    }
+
+    /// Starts a sweep, and interrupts it as Ctrl-C would once its journal has a few seeds.
+    #[cfg(unix)]
+    pub(crate) fn interrupt_sweep(&self, arguments: &[&str], journal: &str) -> Ran {
+        use std::process::Stdio;
+        let child = self.command(arguments).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let going = self.wait_for_lines(journal, 5);
+        // This comes first, so that a failing test leaves no sweep running.
+        Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+        let ran = Ran::from(child.wait_with_output().unwrap());
+        assert!(going, "the sweep does not get going: {}", ran.err);
+        ran
+    }
+
     /// The command in an environment that has these variables only.
     pub(crate) fn run_with(&self, arguments: &[&str], variables: &[(&str, &str)]) -> Ran {
         Ran::from(self.command(arguments).env_clear().envs(variables.iter().copied()).output().unwrap())

@@ -4,8 +4,6 @@ use crate::support::{Place, code, steady};
 use faultlab::explore::mix::Mix;
 use faultlab::patterns::raft::Raft;
 use std::fs::OpenOptions;
-use std::thread;
-use std::time::Duration;
 
 const DOUBLE: &str = r#"
 title    = "Everybody gets a vote"
@@ -133,13 +131,9 @@ fn a_killed_sweep_goes_on_as_if_nothing_had_happened() {
     let place = Place::with(&[("double.toml", DOUBLE)]);
     let arguments = ["sweep", "double.toml", "--seeds", "60", "--jobs", "2", "--quiet"];
     let mut child = place.command(&arguments).spawn().unwrap();
-    let path = place.path(&format!("{SWEEP}/sweep.jsonl"));
-    let lines = || std::fs::read_to_string(&path).map_or(0, |text| text.lines().count());
-    let going = (0..60_000).any(|_| {
-        thread::sleep(Duration::from_millis(1));
-        lines() >= 8
-    });
-    assert!(going, "the sweep does not get going");
+    let name = format!("{SWEEP}/sweep.jsonl");
+    let path = place.path(&name);
+    assert!(place.wait_for_lines(&name, 8), "the sweep does not get going");
     child.kill().unwrap();
     child.wait().unwrap();
     // However fast the machine is, some of it is left to do, and the last line is torn.
@@ -203,16 +197,8 @@ fn an_interrupted_sweep_says_that_the_verdict_is_unknown() {
     let place = Place::with(&[("correct.toml", CORRECT)]);
     place.command(&["sweep", "correct.toml", "--seeds", "2"]).output().unwrap();
     assert!(place.path("out/raft/correct/sweep/summary.json").exists());
-    let mut command = place.command(&["sweep", "correct.toml", "--seeds", "1000000", "--quiet"]);
-    let child = command.stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped()).spawn().unwrap();
-    let path = place.path("out/raft/correct/sweep/sweep.jsonl");
-    let going = (0..60_000).any(|_| {
-        thread::sleep(Duration::from_millis(1));
-        std::fs::read_to_string(&path).is_ok_and(|text| text.lines().count() > 4)
-    });
-    assert!(going, "the sweep does not get going");
-    std::process::Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
-    let ran = crate::support::Ran::from(child.wait_with_output().unwrap()).exits(code::UNKNOWN);
+    let endless = ["sweep", "correct.toml", "--seeds", "1000000", "--quiet"];
+    let ran = place.interrupt_sweep(&endless, "out/raft/correct/sweep/sweep.jsonl").exits(code::UNKNOWN);
     assert!(
         ran.out.starts_with("UNKNOWN") && ran.err.contains("run the same command again to continue"),
         "{} {}",
@@ -423,12 +409,7 @@ fn orders_of_messages_are_compared() {
 fn at_work(place: &Place) -> std::process::Child {
     let mut command = place.command(&["sweep", "correct.toml", "--seeds", "1000000", "--quiet"]);
     let child = command.stdout(std::process::Stdio::null()).stderr(std::process::Stdio::piped()).spawn().unwrap();
-    let path = place.path("out/raft/correct/sweep/sweep.jsonl");
-    let going = (0..60_000).any(|_| {
-        thread::sleep(Duration::from_millis(1));
-        std::fs::read_to_string(&path).is_ok_and(|text| text.lines().count() > 2)
-    });
-    assert!(going, "the sweep does not get going");
+    assert!(place.wait_for_lines("out/raft/correct/sweep/sweep.jsonl", 3), "the sweep does not get going");
     child
 }
 
