@@ -14,7 +14,7 @@ var ErrNotFound = errors.New("no such product")
 // gobreaker does not count slow calls, so give each call in Execute a timeout.
 //
 // By default every error is a failure, and six in a row open the breaker for 60 s:
-// six requests for a missing product would take the reviews from everybody.
+// six requests for a missing product would take the reviews from all users.
 func NewReviewsBreaker() *gobreaker.CircuitBreaker[string] {
 	return gobreaker.NewCircuitBreaker[string](gobreaker.Settings{
 		Name:         "reviews",

@@ -9,7 +9,7 @@ import (
 
 // JoinCluster starts a member, and introduces it to the seeds. The first has none.
 //
-// By default memberlist admits whoever reaches its port, so one reused address can
+// By default memberlist admits any node that reaches its port, so one reused address can
 // merge two clusters. With a SecretKey of 32 bytes, only its holders can join.
 func JoinCluster(
 	name string, addr netip.AddrPort, key [32]byte, seeds []string,

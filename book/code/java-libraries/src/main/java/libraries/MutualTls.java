@@ -14,7 +14,7 @@ import java.security.GeneralSecurityException;
 import java.util.concurrent.ScheduledExecutorService;
 
 final class MutualTls {
-    // clientAuth is NONE by default: even with trusted roots, anybody may call. And
+    // clientAuth is NONE by default: even with trusted roots, any client may call. And
     // keyManager(chain, key) reads its files once, so it misses a renewed certificate.
     static ServerCredentials forPayments(
             File chain, File key, File roots, ScheduledExecutorService timer)

@@ -28,7 +28,7 @@ final class Registration {
                 var lease = etcd.getLeaseClient().grant(10).get(5, SECONDS);
                 var leased = PutOption.builder().withLeaseId(lease.getID()).build();
                 // A put that has timed out can arrive after the next one, and tie the key
-                // to a lease that nobody renews. So it must find the key unchanged.
+                // to a lease that is never renewed. So it must find the key unchanged.
                 long granted = lease.getHeader().getRevision();
                 var put = etcd.getKVClient().txn()
                         .If(new Cmp(key, Cmp.Op.LESS, CmpTarget.modRevision(granted + 1)))
