@@ -8,7 +8,8 @@ final class Payout {
     // during the job. Nor does Redisson stop a job that has lost its lock, so ask it.
     // This can still return true although the lock was lost during the last step.
     static boolean run(RLock lock, List<Runnable> steps) {
-        if (!lock.tryLock()) {
+        // An interrupted tryLock() throws, but can still take the lock. join() waits it out.
+        if (!lock.tryLockAsync().toCompletableFuture().join()) {
             return false; // the other worker is paying
         }
         try {

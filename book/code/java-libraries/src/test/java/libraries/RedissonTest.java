@@ -100,6 +100,20 @@ class RedissonTest {
     }
 
     @Test
+    void aPayoutThatIsInterruptedWhileItLocksFreesItsLock() throws Exception {
+        // A fenced lock has the same tryLock(), and its token shows that Redis has granted it.
+        RFencedLock lock = redis.getFencedLock("interrupted early");
+        var worker = new Thread(new FutureTask<>(() -> {
+            Thread.currentThread().interrupt();
+            return Payout.run(lock, List.of());
+        }));
+        worker.start();
+        Await.until(() -> redis.getKeys().countExists(
+                "redisson_lock_token:{interrupted early}") == 1);
+        Await.until(() -> !lock.isLocked());
+    }
+
+    @Test
     void anInterruptedUpdateFreesItsLock() throws Exception {
         RFencedLock lock = redis.getFencedLock("points:3");
         JdbcClient db = customers();
