@@ -24,6 +24,8 @@ final class Carts {
     static void add(Document cart, String item) {
         try (Transaction change = cart.startTransaction()) {
             var items = (AmValue.Map) change.get(ObjectId.ROOT, "items").orElseThrow();
+            // Setting an equal value records nothing, so a concurrent removal would win.
+            change.delete(items.getId(), item);
             change.set(items.getId(), item, true);
             change.commit();
         }

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.automerge.AmValue;
 import org.automerge.Document;
 import org.automerge.ObjectId;
+import org.automerge.Transaction;
 import org.junit.jupiter.api.Test;
 
 class CartsTest {
@@ -18,6 +19,21 @@ class CartsTest {
     void replicasWithACommonOriginKeepBoth() {
         byte[] origin = Carts.create();
         assertEquals(Set.of("kettle", "mug"), merged(origin, origin));
+    }
+
+    @Test
+    void addingAnItemAgainBeatsAConcurrentRemoval() {
+        Document phone = Document.load(Carts.create());
+        Carts.add(phone, "kettle");
+        Document laptop = Document.load(phone.save());
+        var items = (AmValue.Map) phone.get(ObjectId.ROOT, "items").orElseThrow();
+        try (Transaction change = phone.startTransaction()) {
+            change.delete(items.getId(), "kettle");
+            change.commit();
+        }
+        Carts.add(laptop, "kettle");
+        phone.merge(laptop);
+        assertEquals(Set.of("kettle"), Set.of(phone.keys(items.getId()).orElseThrow()));
     }
 
     private static Set<String> merged(byte[] atN1, byte[] atN2) {
