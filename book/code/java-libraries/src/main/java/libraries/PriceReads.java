@@ -18,6 +18,8 @@ final class PriceReads {
             throws ExecutionException, InterruptedException, TimeoutException {
         var key = ByteSequence.from("prices/" + product, UTF_8);
         var option = GetOption.builder().withSerializable(mayBeStale).build();
+        // This timeout ends only the wait. While jetcd reaches no server, it keeps every
+        // call in memory, so give the client an interceptor that sets a deadline on KV calls.
         return etcd.get(key, option).get(5, SECONDS).getKvs().stream()
                 .map(entry -> entry.getValue().toString(UTF_8))
                 .findFirst();
