@@ -34,17 +34,19 @@ func (c *Coordinator) Recover(ctx context.Context) error {
 		return fmt.Errorf("abort overdue transactions: %w", err)
 	}
 	// A participant that is down must not keep the rows of the others locked.
-	for _, name := range slices.Sorted(maps.Keys(c.config.Participants)) {
+	names := slices.Sorted(maps.Keys(c.config.Participants))
+	for _, name := range names {
 		err = errors.Join(err, c.resolve(ctx, name))
 	}
 	if err != nil || len(committed) == 0 {
 		return err
 	}
 	// These were prepared everywhere before we looked, so now they are committed everywhere.
+	// A transaction with a participant that we do not know yet is left to an instance that does.
 	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
-	_, err = c.config.Log.Exec(ctx, "DELETE FROM decisions WHERE id = ANY($1)", committed)
-	if err != nil {
+	const forget = "DELETE FROM decisions WHERE id = ANY($1) AND participants <@ $2"
+	if _, err := c.config.Log.Exec(ctx, forget, committed, names); err != nil {
 		return fmt.Errorf("forget finished transactions: %w", err)
 	}
 	return nil
@@ -71,6 +73,7 @@ func (c *Coordinator) resolve(ctx context.Context, name string) error {
 		return fmt.Errorf("list what %s has prepared: %w", name, err)
 	}
 	ids = slices.DeleteFunc(ids, func(id string) bool { return !validName.MatchString(id) })
+	var failures []error
 	for _, id := range ids {
 		// Read the log after the list. In the other order a new transaction would seem aborted.
 		var committed bool
@@ -81,8 +84,8 @@ func (c *Coordinator) resolve(ctx context.Context, name string) error {
 			err = c.finish(ctx, name, id, committed)
 		}
 		if err != nil {
-			return fmt.Errorf("resolve %s: %w", id, err)
+			failures = append(failures, fmt.Errorf("resolve %s: %w", id, err))
 		}
 	}
-	return nil
+	return errors.Join(failures...)
 }

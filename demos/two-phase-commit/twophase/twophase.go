@@ -23,9 +23,10 @@ import (
 
 // Table is the coordinator's log. It may be in the database of a participant.
 const Table = `CREATE TABLE decisions (
-	id        text        PRIMARY KEY,
-	committed boolean     NOT NULL DEFAULT false,
-	started   timestamptz NOT NULL DEFAULT now()
+	id           text        PRIMARY KEY,
+	participants text[]      NOT NULL,
+	committed    boolean     NOT NULL DEFAULT false,
+	started      timestamptz NOT NULL DEFAULT now()
 );`
 
 // ErrUnknown says that the decision may or may not be in the log. Recover settles it either way.
@@ -37,7 +38,7 @@ var validName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
 // undefinedObject is PostgreSQL's code for a prepared transaction that does not exist.
 const undefinedObject = "42704"
 
-// Config must be the same in all instances that share a log.
+// Config must be the same in all instances that share a log, except while a participant is added.
 type Config struct {
 	// Name marks the prepared transactions of this log. No other log may use it.
 	Name         string
@@ -79,6 +80,9 @@ type Work map[string]func(ctx context.Context, tx pgx.Tx) error
 // Do returns nil if the transaction has committed, though a participant that is down hears of it
 // only later. Any error but ErrUnknown means that the transaction will never commit.
 func (c *Coordinator) Do(ctx context.Context, work Work) error {
+	if len(work) == 0 {
+		return nil
+	}
 	id := rand.Text()
 	voting, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
@@ -109,11 +113,12 @@ func (c *Coordinator) Do(ctx context.Context, work Work) error {
 
 // prepare is phase one. It returns the participants that may have prepared.
 func (c *Coordinator) prepare(ctx context.Context, id string, work Work) ([]string, error) {
-	if _, err := c.config.Log.Exec(ctx, "INSERT INTO decisions (id) VALUES ($1)", id); err != nil {
-		return nil, fmt.Errorf("begin transaction %s: %w", id, err)
-	}
 	// With one order for all, there is no deadlock between databases, which none of them would see.
 	names := slices.Sorted(maps.Keys(work))
+	const insert = "INSERT INTO decisions (id, participants) VALUES ($1, $2)"
+	if _, err := c.config.Log.Exec(ctx, insert, id, names); err != nil {
+		return nil, fmt.Errorf("begin transaction %s: %w", id, err)
+	}
 	for i, name := range names {
 		db, ok := c.config.Participants[name]
 		if !ok {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -113,6 +114,38 @@ func TestACommitIsKeptWhileAParticipantIsDown(t *testing.T) {
 	}
 	c.config.Participants["a"] = c.config.Log
 	expect(t, c, "2 effects, 0 prepared, 0 rows")
+}
+
+func TestACommitIsKeptByAnInstanceThatDoesNotKnowAParticipant(t *testing.T) {
+	c := open(t)
+	_, err := c.prepare(t.Context(), "t1", Work{"a": insert, "b": insert})
+	must(t, err)
+	must(t, c.decide(t.Context(), "t1"))
+	delete(c.config.Participants, "b")
+	expect(t, c, "1 effects, 1 prepared, 1 rows")
+	c.config.Participants["b"] = c.config.Log
+	expect(t, c, "2 effects, 0 prepared, 0 rows")
+}
+
+func TestRecoveryGoesOnAfterATransactionThatItCannotFinish(t *testing.T) {
+	c := open(t)
+	for _, id := range []string{"t1", "t2"} {
+		_, err := c.prepare(t.Context(), id, Work{"a": insert})
+		must(t, err)
+	}
+	// This role may not finish what ours has prepared.
+	config := c.config.Log.Config()
+	config.ConnConfig.RuntimeParams["role"] = "pg_monitor"
+	other, err := pgxpool.NewWithConfig(t.Context(), config)
+	must(t, err)
+	defer other.Close()
+	c.config.Participants["a"] = other
+	age(t, c)
+	if got := fmt.Sprint(c.Recover(t.Context())); strings.Count(got, "permission denied") != 2 {
+		t.Errorf("got %s, want an error for each transaction", got)
+	}
+	c.config.Participants["a"] = c.config.Log
+	expect(t, c, "0 effects, 0 prepared, 0 rows")
 }
 
 func TestWaitersForALockLeaveItsHolderAConnection(t *testing.T) {
