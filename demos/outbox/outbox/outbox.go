@@ -82,7 +82,7 @@ func (r Relay) Flush(ctx context.Context) (int, error) {
 	return len(batch), nil
 }
 
-// Run flushes until ctx ends. When the outbox is empty, or after an error, it waits for the
+// Run flushes until ctx ends. After a flush that has published nothing, it waits for the
 // interval. The timeout ends a flush that hangs, and must be long enough for one event.
 func (r Relay) Run(ctx context.Context, interval, timeout time.Duration) {
 	for ctx.Err() == nil {
