@@ -30,13 +30,22 @@ abstract class Thermostat implements MqttCallbackExtended {
     // that subscribes only in main() hears nothing after its first outage.
     @Override
     public void connectComplete(boolean reconnected, String broker) {
-        try {
-            // Subscribe first, so that no change falls between the two steps.
-            String[] topics = {SHADOW + "update/delta", SHADOW + "get/accepted"};
-            client.subscribe(topics);
-            client.publish(SHADOW + "get", new byte[0], 1, false);
-        } catch (MqttException error) {
-            LOG.error("The shadow is not fetched until the next connection", error);
-        }
+        // Messages queue up until this returns, and a full queue blocks the broker's
+        // answers too. So wait for those in another thread.
+        new Thread(() -> {
+            try {
+                fetchShadow();
+            } catch (MqttException error) {
+                LOG.error("The shadow is not fetched until the next connection", error);
+            }
+        }).start();
+    }
+
+    // Subscribe first, so that no change falls between the two steps. Take one topic
+    // at a time, because with several Paho throws nothing when the broker refuses.
+    void fetchShadow() throws MqttException {
+        client.subscribe(SHADOW + "update/delta");
+        client.subscribe(SHADOW + "get/accepted");
+        client.publish(SHADOW + "get", new byte[0], 1, false);
     }
 }

@@ -2,6 +2,7 @@ package libraries;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.DataInputStream;
@@ -26,11 +27,18 @@ import org.junit.jupiter.api.Test;
 class ThermostatTest {
     private enum Packet { RESERVED, CONNECT, CONNACK, PUBLISH, PUBACK, REC, REL, COMP, SUBSCRIBE }
 
+    private static final byte REFUSED = (byte) 0x80;
+    /** A PUBLISH of QoS 0 to the topic "t". */
+    private static final byte[] MESSAGE = {0x30, 3, 0, 1, 't'};
+
     @AutoClose
     private ServerSocket broker;
     private MqttClient client;
     private final BlockingQueue<Packet> received = new LinkedBlockingQueue<>();
+    private final Semaphore fetched = new Semaphore(0);
     private volatile Socket connection;
+    private volatile byte grantedQos = 1;
+    private volatile int messagesBeforeEachAnswer;
 
     @BeforeEach
     void startBroker() throws Exception {
@@ -54,7 +62,7 @@ class ThermostatTest {
         assertEquals(-1, client.getTimeToWait());
         options.setAutomaticReconnect(true);
         client.connect(options);
-        client.subscribe(new String[] {"delta", "accepted"});
+        client.subscribe("delta");
         expect(Packet.CONNECT, Packet.SUBSCRIBE);
         connection.close();
         expect(Packet.CONNECT);
@@ -65,8 +73,31 @@ class ThermostatTest {
 
     @Test
     void itSubscribesAndFetchesAfterEveryConnection() throws Exception {
-        var fetched = new Semaphore(0);
-        new Thermostat(client) {
+        thermostat().connect();
+        expect(Packet.CONNECT, Packet.SUBSCRIBE, Packet.SUBSCRIBE, Packet.PUBLISH);
+        fetched.acquire();
+        connection.close();
+        expect(Packet.CONNECT, Packet.SUBSCRIBE, Packet.SUBSCRIBE, Packet.PUBLISH);
+        fetched.acquire();
+    }
+
+    @Test
+    void aBurstOfMessagesDoesNotStallTheFetch() throws Exception {
+        messagesBeforeEachAnswer = 30; // Paho queues 10
+        thermostat().connect();
+        fetched.acquire();
+    }
+
+    @Test
+    void aRefusedSubscriptionIsAnError() throws Exception {
+        grantedQos = REFUSED;
+        client.connect();
+        var error = assertThrows(MqttException.class, thermostat()::fetchShadow);
+        assertEquals(MqttException.REASON_CODE_SUBSCRIBE_FAILED, error.getReasonCode());
+    }
+
+    private Thermostat thermostat() {
+        return new Thermostat(client) {
             @Override
             public void messageArrived(String topic, MqttMessage message) {}
 
@@ -77,12 +108,7 @@ class ThermostatTest {
             public void deliveryComplete(IMqttDeliveryToken token) {
                 fetched.release();
             }
-        }.connect();
-        expect(Packet.CONNECT, Packet.SUBSCRIBE, Packet.PUBLISH);
-        fetched.acquire();
-        connection.close();
-        expect(Packet.CONNECT, Packet.SUBSCRIBE, Packet.PUBLISH);
-        fetched.acquire();
+        };
     }
 
     private void expect(Packet... packets) throws InterruptedException {
@@ -102,6 +128,9 @@ class ThermostatTest {
                     byte[] body = input.readNBytes(input.readUnsignedByte());
                     if (type < Packet.values().length) {
                         Packet packet = Packet.values()[type];
+                        if (packet != Packet.CONNECT) {
+                            sendMessages();
+                        }
                         accepted.getOutputStream().write(acknowledge(packet, body));
                         received.add(packet);
                     }
@@ -112,12 +141,18 @@ class ThermostatTest {
         }
     }
 
+    private void sendMessages() throws IOException {
+        for (int i = 0; i < messagesBeforeEachAnswer; i++) {
+            connection.getOutputStream().write(MESSAGE);
+        }
+    }
+
     /** An acknowledgement repeats the packet's identifier, which has two bytes. */
-    private static byte[] acknowledge(Packet packet, byte[] body) {
+    private byte[] acknowledge(Packet packet, byte[] body) {
         int end = body.length;
         return switch (packet) {
             case CONNECT -> new byte[] {0x20, 2, 0, 0};
-            case SUBSCRIBE -> new byte[] {(byte) 0x90, 4, body[0], body[1], 1, 1};
+            case SUBSCRIBE -> new byte[] {(byte) 0x90, 3, body[0], body[1], grantedQos};
             case PUBLISH -> new byte[] {0x40, 2, body[end - 2], body[end - 1]};
             default -> throw new AssertionError(packet);
         };
