@@ -19,13 +19,14 @@ import org.junit.jupiter.api.Test;
 
 class HealthChecksTest {
     private final String address = InProcessServerBuilder.generateName();
+    private final HealthStatusManager health = new HealthStatusManager();
     @AutoClose("shutdownNow")
     private Server server;
 
     @Test
     void byDefaultAColdInstanceIsReadyButNotAlive() throws IOException {
         server = InProcessServerBuilder.forName(address)
-                .addService(new HealthStatusManager().getHealthService()).build().start();
+                .addService(health.getHealthService()).build().start();
         assertEquals(ServingStatus.SERVING, probe(""));
         var error = assertThrows(StatusRuntimeException.class, () -> probe("liveness"));
         assertEquals(Status.Code.NOT_FOUND, error.getStatus().getCode());
@@ -33,11 +34,33 @@ class HealthChecksTest {
 
     @Test
     void duringTheWarmUpItIsAliveButNotReady() throws IOException {
-        server = HealthChecks.start(InProcessServerBuilder.forName(address), () -> {
+        var shop = InProcessServerBuilder.forName(address);
+        server = HealthChecks.start(shop, health, () -> {
             assertEquals(ServingStatus.NOT_SERVING, probe(""));
             assertEquals(ServingStatus.SERVING, probe("liveness"));
         });
         assertEquals(ServingStatus.SERVING, probe(""));
+    }
+
+    @Test
+    void theCallerCanReportThatItDrains() throws IOException {
+        var shop = InProcessServerBuilder.forName(address);
+        server = HealthChecks.start(shop, health, () -> {});
+        health.setStatus("", ServingStatus.NOT_SERVING);
+        assertEquals(ServingStatus.NOT_SERVING, probe(""));
+        assertEquals(ServingStatus.SERVING, probe("liveness"));
+    }
+
+    @Test
+    void aFailedWarmUpStopsTheServer() throws IOException {
+        var shop = InProcessServerBuilder.forName(address);
+        Runnable warmUp = () -> {
+            throw new IllegalStateException("the database is down");
+        };
+        assertThrows(IllegalStateException.class,
+                () -> HealthChecks.start(shop, health, warmUp));
+        // This throws if the address is still taken.
+        server = InProcessServerBuilder.forName(address).build().start();
     }
 
     private ServingStatus probe(String service) {
