@@ -46,4 +46,12 @@ class TimeoutsTest {
         assertEquals(Optional.empty(), Timeouts.reviews(worker, reviews::take));
         assertEquals("free", worker.submit(() -> "free").get());
     }
+
+    @Test
+    void itGivesItsWorkerBackWhenTheCallerIsInterrupted() throws Exception {
+        Thread.currentThread().interrupt();
+        assertThrows(InterruptedException.class,
+                () -> Timeouts.reviews(worker, reviews::take));
+        assertEquals("free", worker.submit(() -> "free").get());
+    }
 }
