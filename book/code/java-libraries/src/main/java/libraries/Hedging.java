@@ -7,8 +7,8 @@ import java.util.Map;
 
 final class Hedging {
     // The default policy, pick_first, sends the copy of a late call to the same slow
-    // instance. Only round_robin lets another one answer. Hedge only the methods
-    // that are safe to run twice.
+    // instance. round_robin sends it to the next in turn, but other calls take turns
+    // too, so that can be the same one. Hedge only methods that are safe to run twice.
     // There is no budget here, so if all instances are slow, their load doubles.
     static ManagedChannel toPrices(ManagedChannelBuilder<?> channel) {
         var hedging = Map.of(

@@ -10,7 +10,10 @@ import java.time.Duration;
 
 /** A Temporal workflow. It is public because Temporal calls it by reflection. */
 public final class OrderSaga {
-    /** Each step may be repeated, and a compensation may come without its step. */
+    /**
+     * Each call may be repeated. A compensation may come without its step, or before it,
+     * so record the compensation, and refuse a step that arrives after it.
+     */
     @ActivityInterface
     public interface Steps {
         void charge(String order);
