@@ -7,6 +7,7 @@ import (
 )
 
 // FollowShadow makes a client fetch the shadow after every connection.
+// apply must not wait for a Publish: further deltas would block its acknowledgement.
 //
 // Paho reconnects by itself, but by default with a clean session, which has no
 // subscriptions. A device that subscribes only in main then hears nothing more.
@@ -18,6 +19,12 @@ func FollowShadow(options *mqtt.ClientOptions, shadow string, apply mqtt.Message
 			shadow + "/get/accepted": 1,
 		}, apply)
 		if token.Wait() && token.Error() == nil {
+			// Paho returns no error for a subscription that the broker has refused.
+			for topic, code := range token.(*mqtt.SubscribeToken).Result() {
+				if code == 0x80 {
+					slog.Error("the subscription is refused", "topic", topic)
+				}
+			}
 			token = client.Publish(shadow+"/get", 1, false, "{}")
 		}
 		if token.Wait() && token.Error() != nil {

@@ -94,3 +94,18 @@ func TestTheShadowIsFetchedAfterEveryConnection(t *testing.T) {
 		conn.Close()
 	}
 }
+
+func TestARefusedSubscriptionIsLogged(t *testing.T) {
+	lines := captureLog(t)
+	broker, options := newMQTTBroker(t)
+	FollowShadow(options, "shadow", func(mqtt.Client, mqtt.Message) {})
+	client := mqtt.NewClient(options)
+	client.Connect()
+	defer client.Disconnect(0)
+	conn := acceptDevice(t, broker)
+	refusal := packets.NewControlPacket(packets.Suback).(*packets.SubackPacket)
+	refusal.MessageID = must(packets.ReadPacket(conn)).Details().MessageID
+	refusal.ReturnCodes = []byte{1, 0x80}
+	check(t, refusal.Write(conn))
+	lines.await(t, "the subscription is refused")
+}
