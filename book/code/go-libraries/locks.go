@@ -24,7 +24,15 @@ func PutLocked(
 	}
 	defer session.Close() // Releases the lock. If that fails, the lease expires.
 	mutex := concurrency.NewMutex(session, "/locks/"+key)
-	if err := mutex.Lock(ctx); err != nil {
+	// While etcd is down, a Lock that was waiting does not return even when ctx ends.
+	locked := make(chan error, 1)
+	go func() { locked <- mutex.Lock(ctx) }()
+	select {
+	case err = <-locked:
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	if err != nil {
 		return err
 	}
 	put := clientv3.OpPut(key, compute())

@@ -1,6 +1,7 @@
 package libraries
 
 import (
+	"context"
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -33,4 +34,34 @@ func TestAnExpiredHolderCannotWrite(t *testing.T) {
 		return "c1"
 	}), ErrLockLost)
 	equal(t, "after it", points(), "c2")
+}
+
+// announcedWatches tells when a Lock has begun to wait for the holder.
+type announcedWatches struct {
+	clientv3.Watcher
+	begun chan bool
+}
+
+func (w announcedWatches) Watch(
+	ctx context.Context, key string, options ...clientv3.OpOption,
+) clientv3.WatchChan {
+	w.begun <- true
+	return w.Watcher.Watch(ctx, key, options...)
+}
+
+func TestAWaiterCanLeaveWhileEtcdIsDown(t *testing.T) {
+	t.Parallel()
+	client, servers := startEtcd(t, 1)
+	waiting := make(chan bool, 1)
+	client.Watcher = announcedWatches{client.Watcher, waiting}
+	must(client.Put(t.Context(), "/locks/points/holder", ""))
+	ctx, cancel := context.WithCancel(t.Context())
+	result := make(chan error, 1)
+	go func() { result <- PutLocked(ctx, client, "points", func() string { return "c2" }) }()
+	receive(t, waiting)
+
+	check(t, servers[0].Kill())
+	must(servers[0].Wait())
+	cancel()
+	failsWith(t, "the waiter", receive(t, result), context.Canceled)
 }
