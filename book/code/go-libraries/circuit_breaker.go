@@ -12,6 +12,7 @@ var ErrNotFound = errors.New("no such product")
 
 // NewReviewsBreaker opens for 10 s when half of the recent calls have failed.
 // gobreaker does not count slow calls, so give each call in Execute a timeout.
+// Keep it far below the window: a call that outlasts the window is not counted at all.
 //
 // By default every error is a failure, and six in a row open the breaker for 60 s:
 // six requests for a missing product would take the reviews from all users.

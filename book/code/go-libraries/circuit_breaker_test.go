@@ -2,6 +2,7 @@ package libraries
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -41,5 +42,25 @@ func TestOnlyAnUnwellServiceOpensTheBreaker(t *testing.T) {
 		time.Sleep(11 * time.Second)
 		call(breaker, 1, nil)
 		equal(t, "after a good probe", breaker.State(), gobreaker.StateClosed)
+	})
+}
+
+func TestOnlyATimeoutWithinTheWindowOpensTheBreaker(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		afterTimeouts := func(timeout time.Duration) gobreaker.State {
+			breaker := NewReviewsBreaker()
+			var calls sync.WaitGroup
+			for range 100 {
+				calls.Go(func() {
+					ctx, cancel := context.WithTimeout(t.Context(), timeout)
+					defer cancel()
+					breaker.Execute(func() (string, error) { return "", work(ctx, time.Hour) })
+				})
+			}
+			calls.Wait()
+			return breaker.State()
+		}
+		equal(t, "with 1 s", afterTimeouts(time.Second), gobreaker.StateOpen)
+		equal(t, "with 10 s", afterTimeouts(10*time.Second), gobreaker.StateClosed)
 	})
 }
