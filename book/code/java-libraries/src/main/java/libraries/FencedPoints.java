@@ -11,9 +11,10 @@ final class FencedPoints {
             RFencedLock lock, JdbcClient db, int id, IntUnaryOperator change) {
         long token = lock.lockAndGetToken();
         try {
-            // The read stores the token, which shuts out all earlier holders.
+            // The read stores the token, which shuts out all earlier holders. It refuses
+            // an equal token, which Redis hands out again if it has lost an increment.
             var points = db.sql("""
-                    UPDATE customers SET token = ? WHERE id = ? AND token <= ?
+                    UPDATE customers SET token = ? WHERE id = ? AND token < ?
                     RETURNING points""")
                     .params(token, id, token).query(Integer.class).optional();
             return points.isPresent() && db

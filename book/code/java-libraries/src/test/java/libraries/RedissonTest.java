@@ -136,6 +136,20 @@ class RedissonTest {
     }
 
     @Test
+    void ofTwoHoldersWithTheSameTokenOnlyOneWrites() {
+        JdbcClient db = customers();
+        RFencedLock lock = redis.getFencedLock("points:4");
+        assertTrue(FencedPoints.update(lock, db, 1, points -> {
+            // As if a failover had lost the lock and its counter.
+            assertEquals(2, redis.getKeys().delete("points:4", "redisson_lock_token:{points:4}"));
+            assertFalse(inOtherThread(() -> FencedPoints.update(lock, db, 1, old -> old + 10)));
+            return points + 1;
+        }));
+        assertTrue(FencedPoints.update(lock, db, 1, old -> old + 10));
+        assertEquals(11, db.sql("SELECT points FROM customers").query(Integer.class).single());
+    }
+
+    @Test
     void aFormerHolderIsNotInterruptedAndHasTheSmallerToken() {
         RFencedLock lock = redis.getFencedLock("points:2");
         // Not lockAndGetToken(lease, unit), which ignores its lease time in Redisson 4.8.
