@@ -19,6 +19,8 @@ final class ChoosePrimary {
     // may not be yours. After a timeout the outcome is unknown, so call it again.
     static ByteSequence propose(KV etcd, ByteSequence key, ByteSequence replica)
             throws ExecutionException, InterruptedException, TimeoutException {
+        // This timeout ends only the wait. While jetcd reaches no server, it keeps every
+        // call in memory, so give the client an interceptor that sets a KV deadline.
         TxnResponse result = etcd.txn()
                 .If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0)))
                 .Then(Op.put(key, replica, PutOption.DEFAULT))

@@ -25,7 +25,8 @@ final class Registration {
             throws InterruptedException {
         while (true) {
             try {
-                var lease = etcd.getLeaseClient().grant(10).get(5, SECONDS);
+                // A timeout in get() would leave each call in memory while etcd is down.
+                var lease = etcd.getLeaseClient().grant(10, 5, SECONDS).get();
                 var leased = PutOption.builder().withLeaseId(lease.getID()).build();
                 // A put that has timed out can arrive after the next one, and tie the key
                 // to a lease that is never renewed. So it must find the key unchanged.

@@ -21,6 +21,9 @@ final class SeatSales {
         var stillLeader = new Cmp(
                 won.getKey(), Cmp.Op.EQUAL, CmpTarget.createRevision(won.getRevision()));
         var unsold = new Cmp(seat, Cmp.Op.EQUAL, CmpTarget.createRevision(0));
+        // This timeout ends only the wait. While jetcd reaches no server, it keeps every
+        // call in memory, so give the client an interceptor that sets a KV deadline.
+        // A sale that has timed out can still succeed, and a retry then returns false.
         return etcd.txn()
                 .If(stillLeader, unsold)
                 .Then(Op.put(seat, buyer, PutOption.DEFAULT))
