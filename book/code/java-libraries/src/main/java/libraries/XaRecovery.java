@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 final class XaRecovery {
-    // If bank2 fails after its vote, commit() still returns normally, and the rows stay
+    // If bank2 is cut off after its vote, commit() returns normally, and the rows stay
     // locked. Narayana finishes the commit only if its recovery runs and can reach each
     // bank. Call this before the first transaction, with a node name that is unique.
+    // If PostgreSQL itself ends the session, as in a shutdown, commit() can throw
+    // HeuristicMixedException instead. Then an operator must commit at bank2.
     static RecoveryManager start(String node, Path log, List<XAResourceRecoveryHelper> banks)
             throws CoreEnvironmentBeanException {
         // The decisions are stored here, so the folder must outlive the container.

@@ -3,10 +3,12 @@ package libraries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import com.arjuna.ats.jta.TransactionManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
+import jakarta.transaction.HeuristicMixedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -33,7 +35,7 @@ class XaRecoveryTest {
         source.setUrl(database.getUrl());
         source.setUser(database.getUser());
         XAConnection bank1 = source.getXAConnection();
-        XAConnection bank2 = downAtCommit(database);
+        XAConnection bank2 = failingAtCommit(database, XAException.XAER_RMFAIL);
         var balances = JdbcClient.create(database)
                 .sql("SELECT balance FROM accounts ORDER BY id").query(Integer.class);
 
@@ -59,6 +61,18 @@ class XaRecoveryTest {
                 recovery.scan();
                 return balances.list().equals(List.of(70, 130));
             });
+
+            // Narayana starts once in a process, so the case that it leaves is here too.
+            manager.begin();
+            add(bank1, "a1", -30);
+            add(endedAtCommit(database), "a2", 30);
+            assertThrows(HeuristicMixedException.class, manager::commit);
+            recovery.scan();
+            recovery.scan();
+            assertEquals(List.of(40, 130), balances.list());
+            XAResource operator = bank1.getXAResource();
+            operator.commit(operator.recover(XAResource.TMSTARTRSCAN)[0], false);
+            assertEquals(List.of(40, 160), balances.list());
         } finally {
             recovery.terminate();
             bank1.close();
@@ -77,13 +91,18 @@ class XaRecoveryTest {
         }
     }
 
-    private static XAConnection downAtCommit(DataSource bank) throws SQLException {
+    private static XAConnection failingAtCommit(DataSource bank, int error) throws SQLException {
         return new PGXAConnection(bank.getConnection().unwrap(BaseConnection.class)) {
             @Override
             public void commit(Xid transaction, boolean onePhase) throws XAException {
-                throw new XAException(XAException.XAER_RMFAIL);
+                throw new XAException(error);
             }
         };
+    }
+
+    /** A shutdown ends the session with an error that the driver reports in this way. */
+    private static XAConnection endedAtCommit(DataSource bank) throws SQLException {
+        return failingAtCommit(bank, XAException.XAER_RMERR);
     }
 
     private static XAResourceRecoveryHelper helper(XAConnection bank) {
