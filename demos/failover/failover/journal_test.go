@@ -43,3 +43,23 @@ func TestAJournalHasOneUser(t *testing.T) {
 		t.Fatal("the file was opened twice")
 	}
 }
+
+func TestAServerThatIsClosedDuringAWriteOpensAgainAtOnce(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "journal")
+	for range 20 {
+		server, err := Open(path, nil)
+		must(t, err)
+		writing := make(chan struct{}, 1)
+		go func() {
+			for status, err := server.Status(t.Context()); err == nil; {
+				select {
+				case writing <- struct{}{}:
+				default:
+				}
+				status, err = server.Fence(t.Context(), status.Promised+1)
+			}
+		}()
+		<-writing
+		must(t, server.Close())
+	}
+}

@@ -74,8 +74,12 @@ func Open(path string, peers []Peer) (s *Server, err error) {
 	return s, nil
 }
 
-// Close closes the file.
-func (s *Server) Close() error { return s.journal.file.Close() }
+// Close waits for a write that has begun, and frees the file.
+func (s *Server) Close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.journal.file.Close()
+}
 
 // Status fails if the disk has failed, so that a monitor replaces such a primary.
 func (s *Server) Status(context.Context) (Status, error) {

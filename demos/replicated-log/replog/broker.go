@@ -71,8 +71,12 @@ func Open(path string, config Config) (b *Broker, err error) {
 	return b, nil
 }
 
-// Close closes the file.
-func (b *Broker) Close() error { return b.journal.file.Close() }
+// Close waits for a write that has begun, and frees the file.
+func (b *Broker) Close() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.journal.file.Close()
+}
 
 // Run sends heartbeats and follows the leader, until ctx ends.
 func (b *Broker) Run(ctx context.Context) {

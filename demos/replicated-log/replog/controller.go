@@ -52,8 +52,12 @@ func OpenController(path string, brokers []string, timeout time.Duration) (*Cont
 	return c, nil
 }
 
-// Close closes the file.
-func (c *Controller) Close() error { return c.journal.file.Close() }
+// Close waits for a write that has begun, and frees the file.
+func (c *Controller) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.journal.file.Close()
+}
 
 // Heartbeat returns the assignment, after any change that the heartbeat causes.
 func (c *Controller) Heartbeat(_ context.Context, beat Heartbeat) (Assignment, error) {

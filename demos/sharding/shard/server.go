@@ -132,8 +132,12 @@ func Open(path string, config Config) (s *Server, err error) {
 	return s, nil
 }
 
-// Close closes the file.
-func (s *Server) Close() error { return s.journal.file.Close() }
+// Close waits for a write that has begun, and frees the file.
+func (s *Server) Close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.journal.file.Close()
+}
 
 // Do serves a request if this server owns the slot of its key. A missing key has the value "".
 func (s *Server) Do(_ context.Context, request Request) (Reply, error) {
