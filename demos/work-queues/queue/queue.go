@@ -25,7 +25,7 @@ var ErrIDInUse = errors.New("the ID belongs to another message")
 type Config struct {
 	Name              string
 	VisibilityTimeout time.Duration // how long a message is lent to a worker
-	RetryDelay        time.Duration // after the first failure; it doubles with each further one
+	RetryDelay        time.Duration // after the first failure; it then doubles, up to an hour
 	MaxDeliveries     int
 }
 
@@ -160,7 +160,8 @@ var nack = script(drains, `
 	return redis.call('ZADD', due, now + ARGV[4], ARGV[1])`)
 
 // Nack makes a message visible after the delay. It does nothing if another worker has received
-// the message since, because that would cut the other's time short.
+// the message since, because that would cut the other's time short. Only after a Redrive, which
+// counts deliveries anew, can a very late Nack still do so.
 func (q *Queue) Nack(ctx context.Context, m Message, delay time.Duration) error {
 	err := nack.Run(ctx, q.redis, q.keys, m.ID, m.tag, m.Delivery, delay.Milliseconds()).Err()
 	if err != nil {
