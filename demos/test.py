@@ -34,6 +34,7 @@ PASSED = 0
 VIOLATED = 1
 UNKNOWN = 4
 QUICK_SEEDS = 3
+RECORDED_SEEDS = 200
 TIMEOUT_SECONDS = 3600
 
 
@@ -117,10 +118,10 @@ def check_examples(demo: Path, readme: str) -> None:
                 raise Failure(f"`{command}` does not print what README.md shows, but:\n{output}")
         elif "--fail-fast" in words:
             seeds.append(find_again(demo, words[2], shown))
-        elif shown.endswith(f"PASS: {words[-1]} seeds\n"):
+        elif shown.endswith(f"PASS: {RECORDED_SEEDS} seeds\n"):
             right_versions.append(words[2])
         else:
-            raise Failure(f"README.md does not show that `{command}` passes: use --record")
+            raise Failure(f"README.md shows no pass of {RECORDED_SEEDS} seeds for `{command}`")
     if not seeds or not right_versions:
         raise Failure("README.md must show a sweep of a mistake, and one of the right version")
     for scenario in right_versions:
