@@ -21,10 +21,16 @@ func CachePrice(ctx context.Context, cache *redis.Client, id string, cents int) 
 func SetPrice(
 	ctx context.Context, db *sql.DB, cache *redis.Client, id string, cents int,
 ) error {
-	_, err := db.ExecContext(ctx, "UPDATE prices SET cents = $1 WHERE id = $2", cents, id)
-	// go-redis sends nothing under a cancelled context, so a caller who leaves now
-	// would keep the old copy alive. Delete after an error too: it may have committed.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+	// If the caller left, ExecContext would return while the commit may still go on,
+	// so the delete could come too early. And go-redis would not even send it.
+	ctx = context.WithoutCancel(ctx)
+	write, cancelWrite := context.WithTimeout(ctx, 10*time.Second)
+	defer cancelWrite()
+	const update = "UPDATE prices SET cents = $1 WHERE id = $2"
+	_, err := db.ExecContext(write, update, cents, id)
+	// Delete after an error too: it may have committed. If it commits even later,
+	// only the TTL removes an old copy.
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	return errors.Join(err, cache.Del(ctx, "price:"+id).Err())
 }

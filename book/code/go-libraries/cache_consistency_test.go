@@ -45,3 +45,30 @@ func TestTheCopyGoesAlthoughTheCallerHasLeft(t *testing.T) {
 	failsWith(t, "a plain delete", cache.Del(request, "price:mug").Err(), context.Canceled)
 	equal(t, "the copy after it", cache.Get(ctx, "price:mug").Val(), "200")
 }
+
+func TestTheDeleteWaitsForTheCommitAlthoughTheCallerHasLeft(t *testing.T) {
+	t.Parallel()
+	_, db := newSchema(t)
+	must(db.Exec("CREATE TABLE prices AS SELECT 'cup' AS id, 100 AS cents"))
+	cache := newRedisClient(t, serverURL(t, "REDIS_URL"))
+	ctx := t.Context()
+	blocker := must(db.Begin())
+	defer blocker.Rollback()
+	must(blocker.Exec("LOCK prices IN SHARE MODE"))
+
+	request, leave := context.WithCancel(ctx)
+	defer leave()
+	ended := make(chan error, 1)
+	go func() { ended <- SetPrice(request, db, cache, "cup", 200) }()
+	eventually(t, "the update waits", func() bool {
+		const waiting = "pg_locks WHERE relation = 'prices'::regclass AND NOT granted"
+		return count(db, waiting) > 0
+	})
+	leave()
+	check(t, CachePrice(ctx, cache, "cup", 100))
+	check(t, blocker.Rollback())
+
+	check(t, receive(t, ended))
+	equal(t, "new prices", count(db, "prices WHERE cents = 200"), 1)
+	failsWith(t, "the old copy", cache.Get(ctx, "price:cup").Err(), redis.Nil)
+}
