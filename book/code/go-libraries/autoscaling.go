@@ -1,10 +1,13 @@
 package libraries
 
 import (
+	"cmp"
 	"database/sql"
 	"fmt"
+	"time"
 
-	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
 )
 
 // OpenShare gives this instance its share of the connections that the database allows.
@@ -16,10 +19,14 @@ func OpenShare(url string, allowed, maxInstances int) (*sql.DB, error) {
 	if maxInstances < 1 || maxInstances > allowed {
 		return nil, fmt.Errorf("%d instances for %d connections", maxInstances, allowed)
 	}
-	db, err := sql.Open("pgx", url)
+	config, err := pgx.ParseConfig(url)
 	if err != nil {
 		return nil, err
 	}
+	// The pool also connects in the background, one at a time and with no deadline.
+	// A single attempt that gets no answer could block all queries for ever.
+	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 5*time.Second)
+	db := stdlib.OpenDB(*config)
 	share := allowed / maxInstances
 	db.SetMaxOpenConns(share)
 	db.SetMaxIdleConns(share)

@@ -35,3 +35,8 @@ func TestAllInstancesFitIntoTheDatabase(t *testing.T) {
 	}
 	equal(t, "a share of 0 is refused", errorOf(OpenShare(limited, 4, 5)) != nil, true)
 }
+
+func TestAShareGivesUpOnASilentDatabase(t *testing.T) {
+	t.Parallel()
+	expectConnectTimeout(t, must(OpenShare(silentDatabase(t), 4, 2)))
+}

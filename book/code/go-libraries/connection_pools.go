@@ -1,10 +1,12 @@
 package libraries
 
 import (
+	"cmp"
 	"database/sql"
 	"time"
 
-	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
 )
 
 // OpenPool opens the shop's pool. Call it once, and give each query a deadline,
@@ -13,10 +15,14 @@ import (
 // By default a sql.DB opens any number of connections and keeps only two idle ones,
 // so a burst of ten queries closes eight connections that the next must open again.
 func OpenPool(url string) (*sql.DB, error) {
-	db, err := sql.Open("pgx", url)
+	config, err := pgx.ParseConfig(url)
 	if err != nil {
 		return nil, err
 	}
+	// The pool also connects in the background, one at a time and with no deadline.
+	// A single attempt that gets no answer could block all queries for ever.
+	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 5*time.Second)
+	db := stdlib.OpenDB(*config)
 	db.SetMaxOpenConns(10)
 	db.SetMaxIdleConns(10)
 	// Shorter than the idle timeout of every proxy and firewall on the path.

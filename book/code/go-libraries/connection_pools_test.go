@@ -3,6 +3,8 @@ package libraries
 import (
 	"context"
 	"database/sql"
+	"net"
+	"path/filepath"
 	"testing"
 )
 
@@ -46,4 +48,26 @@ func TestThePoolIsBoundedAndKeepsItsConnections(t *testing.T) {
 	expectExhausted(t, db)
 	release()
 	equal(t, "kept", db.Stats().Idle, 10)
+}
+
+// silentDatabase returns the URL of a server that takes connections and never answers.
+func silentDatabase(t *testing.T) string {
+	folder := socketFolder(t)
+	listener := must(net.Listen("unix", filepath.Join(folder, ".s.PGSQL.5432")))
+	t.Cleanup(func() { listener.Close() })
+	return "postgres://postgres@/postgres?port=5432&host=" + folder
+}
+
+// expectConnectTimeout connects with no deadline, as a pool does in the background.
+func expectConnectTimeout(t *testing.T, db *sql.DB) {
+	t.Helper()
+	defer db.Close()
+	ended := make(chan error, 1)
+	go func() { ended <- db.Ping() }()
+	failsWith(t, "the attempt", receive(t, ended), context.DeadlineExceeded)
+}
+
+func TestThePoolGivesUpOnASilentDatabase(t *testing.T) {
+	t.Parallel()
+	expectConnectTimeout(t, must(OpenPool(silentDatabase(t))))
 }
