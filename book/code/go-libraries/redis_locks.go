@@ -25,13 +25,15 @@ func RunPayout(
 	expiry := time.AfterFunc(time.Until(mutex.Until()), cancel)
 	done := make(chan error, 1)
 	go func() { done <- job(held) }()
+	// A cancelled job needs its lock until it has returned.
+	ctx = context.WithoutCancel(ctx)
 	for {
 		select {
 		case err := <-done:
 			_, unlockErr := mutex.UnlockContext(ctx)
 			return errors.Join(err, unlockErr)
 		case <-time.After(2 * time.Second):
-			if extended, err := mutex.ExtendContext(held); !extended {
+			if extended, err := mutex.ExtendContext(ctx); !extended {
 				cancel()
 				return errors.Join(redsync.ErrExtendFailed, err, <-done)
 			}

@@ -21,7 +21,10 @@ type oneKey struct {
 
 type oneKeyPool struct{ *oneKey }
 
-func (p oneKeyPool) Get(context.Context) (lockstore.Conn, error) { return p.oneKey, nil }
+// Get refuses a context that has ended, as go-redis does.
+func (p oneKeyPool) Get(ctx context.Context) (lockstore.Conn, error) {
+	return p.oneKey, ctx.Err()
+}
 
 func (k *oneKey) Close() error { return nil }
 
@@ -84,5 +87,25 @@ func TestThePayoutStopsBeforeItsLockExpires(t *testing.T) {
 		})
 		failsWith(t, "the payout", err, redsync.ErrExtendFailed)
 		equal(t, "its time: 8 s less 1 % for drift", ran, 7920*time.Millisecond)
+	})
+}
+
+func TestACancelledPayoutKeepsItsLockUntilItReturns(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
+		locks := redsync.New(oneKeyPool{&oneKey{}})
+		isFree := func() bool { return locks.NewMutex("payout").TryLock() == nil }
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var freeMeanwhile bool
+		err := RunPayout(ctx, locks, func(held context.Context) error {
+			cancel()
+			<-held.Done()
+			time.Sleep(11 * time.Second) // It finishes the transfer that it has begun.
+			freeMeanwhile = isFree()
+			return nil
+		})
+		equal(t, "free during the payout", freeMeanwhile, false)
+		check(t, err)
+		equal(t, "free after the payout", isFree(), true)
 	})
 }
