@@ -23,6 +23,8 @@ final class MutualTls {
         // This can miss a renewal that changes only one file, and the old certificate
         // then expires. So if a renewal keeps the key, touch the key's file afterwards.
         identity.updateIdentityCredentials(chain, key, 1, MINUTES, timer);
+        // A resumed TLS session skips this check, so a caller can connect again after its
+        // certificate has expired or its root is gone. Check the dates in each call too.
         var trust = AdvancedTlsX509TrustManager.newBuilder()
                 .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)
                 .build();

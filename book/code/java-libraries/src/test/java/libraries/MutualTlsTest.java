@@ -78,6 +78,25 @@ class MutualTlsTest {
         assertEquals("payments", call(as("orders")));
     }
 
+    @Test
+    void aResumedSessionOutlivesTheCallersRoot() throws Exception {
+        Runnable reload = startReloading();
+        TlsChannelCredentials.Builder old = as("orders");
+        ManagedChannel channel = NettyChannelBuilder
+                .forAddress(server.getListenSockets().get(0), old.build()).build();
+        try {
+            assertEquals("payments", Prices.name(channel));
+            issue("orders");
+            reload.run();
+            assertThrows(StatusRuntimeException.class, () -> call(old));
+
+            channel.enterIdle(); // drops the connection, but keeps the TLS session
+            assertEquals("payments", Prices.name(channel));
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     /** Starts the server, and returns what its timer would run every minute. */
     private Runnable startReloading() throws Exception {
         var reloads = new ArrayList<Runnable>();
