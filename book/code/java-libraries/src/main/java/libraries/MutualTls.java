@@ -22,6 +22,7 @@ final class MutualTls {
         var identity = new AdvancedTlsX509KeyManager();
         // This can miss a renewal that changes only one file, and the old certificate
         // then expires. So if a renewal keeps the key, touch the key's file afterwards.
+        // Replace each file by a rename: a half-written one can end the reloads.
         identity.updateIdentityCredentials(chain, key, 1, MINUTES, timer);
         // A resumed TLS session skips this check, so a caller can connect again after its
         // certificate has expired or its root is gone. Check the dates in each call too.

@@ -4,6 +4,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
@@ -18,7 +19,9 @@ final class Retries {
         return Retry.of("prices", RetryConfig.custom()
                 .maxAttempts(3) // includes the first call
                 .intervalFunction(backoff)
-                .retryExceptions(IOException.class, TimeoutException.class)
+                // A cause does not count. If your client wraps these, name its own type.
+                .retryExceptions(IOException.class,
+                        UncheckedIOException.class, TimeoutException.class)
                 .build());
     }
 }

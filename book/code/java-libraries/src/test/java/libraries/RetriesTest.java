@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.github.resilience4j.core.functions.Either;
 import io.github.resilience4j.retry.Retry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -19,6 +20,13 @@ class RetriesTest {
         assertEquals(3, attempts(Retry.ofDefaults("default"), new IllegalArgumentException()));
         assertEquals(1, attempts(Retries.forPrices(), new IllegalArgumentException()));
         assertEquals(3, attempts(Retries.forPrices(), new IOException()));
+    }
+
+    @Test
+    void aWrappedErrorIsRetriedOnlyIfItsWrapperIsNamed() {
+        var cause = new IOException();
+        assertEquals(3, attempts(Retries.forPrices(), new UncheckedIOException(cause)));
+        assertEquals(1, attempts(Retries.forPrices(), new RuntimeException(cause)));
     }
 
     @Test
