@@ -9,7 +9,9 @@ final class FencedPoints {
     // lease has expired still overwrites the next holder's points.
     static boolean update(
             RFencedLock lock, JdbcClient db, int id, IntUnaryOperator change) {
-        long token = lock.lockAndGetToken();
+        // An interrupted lockAndGetToken() throws, but can still take the lock and
+        // keep it. join() waits through an interrupt.
+        long token = lock.lockAndGetTokenAsync().toCompletableFuture().join();
         try {
             // The read stores the token, which shuts out all earlier holders. It refuses
             // an equal token, which Redis hands out again if it has lost an increment.

@@ -124,6 +124,24 @@ class RedissonTest {
     }
 
     @Test
+    void anUpdateWaitsForItsLockThroughAnInterruptAndFreesIt() throws Exception {
+        RFencedLock lock = redis.getFencedLock("points:5");
+        JdbcClient db = customers();
+        long first = lock.lockAndGetToken();
+        var worker = new Thread(new FutureTask<>(() -> {
+            Thread.currentThread().interrupt();
+            return FencedPoints.update(lock, db, 1, points -> points + 1);
+        }));
+        worker.start();
+        Await.until(() -> worker.getState() == Thread.State.WAITING || !worker.isAlive());
+        lock.unlock();
+        worker.join();
+        // A worker that gives up cannot know whether Redis has just granted it the lock.
+        assertTrue(lock.getToken() > first);
+        Await.until(() -> !lock.isLocked());
+    }
+
+    @Test
     void onlyTheStorageStopsAFormerHolder() {
         JdbcClient db = customers();
         RFencedLock lock = redis.getFencedLock("points:1");
