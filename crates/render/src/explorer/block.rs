@@ -95,8 +95,9 @@ fn add_states(sections: &mut Sections, states: &States, kept: usize, rows: &[Rec
                     1
                 }
                 (Some(number), slot) if slot.is_text() => 2 + number,
-                (Some(due), Slot::Alarm) => 1 + due.saturating_sub(now),
-                (Some(number), _) => 1 + number,
+                // A timer that never fires is due at the largest number.
+                (Some(due), Slot::Alarm) => due.saturating_sub(now).saturating_add(1),
+                (Some(number), _) => number.saturating_add(1),
             });
         }
     }

@@ -108,6 +108,20 @@ fn a_violation_beyond_the_limit_of_a_trace_has_its_states_and_no_past() {
 }
 
 #[test]
+fn the_largest_value_of_a_state_does_not_become_a_line_that_is_gone() {
+    let trace = trace("endless");
+    for slot in [Slot::Alarm, Slot::Inbox] {
+        let mut states = no_states();
+        states.labels.push((slot, String::new()));
+        states.moments.push(Moment { record: RecordId(0), node: NodeId(0), changes: 1 });
+        states.changes.push(Change { label: 0, value: Some(u64::MAX) });
+        let (states, extent, summary) = (&states, Extent::of(&trace, None), serde_json::json!({}));
+        let page = page(&Shown { trace: &trace, states: &states, extent, about: "", summary: &summary });
+        assert_eq!(sections(&blocks(&page)[0])[20], [&[0xff; 9][..], &[1]].concat());
+    }
+}
+
+#[test]
 fn two_runs_share_a_page() {
     let (one, other) = (trace("one"), trace("other"));
     let (states, summary) = (&no_states(), serde_json::json!({}));
