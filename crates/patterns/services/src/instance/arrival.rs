@@ -90,12 +90,12 @@ impl Instance {
                 return ctx.arm(Timer::DEADLINE, until.since(ctx.steady()));
             }
             self.deadlines.pop_first();
-            self.cancel(from, attempt, ctx);
+            self.cancel(from, attempt, Status::TimedOut, ctx);
         }
     }
 
-    /// The caller needs no answer any more.
-    pub(super) fn cancel(&mut self, from: NodeId, attempt: Attempt, ctx: &mut Context<Msg>) {
+    /// Ends a request whose result its caller no longer needs.
+    pub(super) fn cancel(&mut self, from: NodeId, attempt: Attempt, status: Status, ctx: &mut Context<Msg>) {
         if self.options.ignores_cancel {
             return;
         }
@@ -103,13 +103,13 @@ impl Instance {
         let delayed = self.delayed.iter().position(|(_, job)| is(job)).and_then(|place| self.delayed.remove(place));
         if let Some(job) = delayed.map(|(_, job)| job).or_else(|| self.queue.remove(is)) {
             ctx.count(CANCELLED, 1);
-            return self.dismiss(&job, Status::Refused, ctx);
+            return self.dismiss(&job, status, ctx);
         }
         let found = self.jobs.iter().find(|(_, job)| is(job)).map(|(id, _)| id);
         if let Some(id) = found {
             ctx.count(CANCELLED, 1);
             self.interrupt(id, ctx);
-            self.answer(id, Status::Refused, ctx);
+            self.answer(id, status, ctx);
         }
     }
 }

@@ -423,7 +423,7 @@ impl Actor<Msg> for Instance {
             Msg::Request { attempt, asked, left, .. } => self.request(from, attempt, asked, left, ctx),
             Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent.0, ctx),
             Msg::Alive { .. } => self.calls.connected(ctx.steady(), from),
-            Msg::Cancel { attempt } => self.cancel(from, attempt, ctx),
+            Msg::Cancel { attempt } => self.cancel(from, attempt, Status::Refused, ctx),
             Msg::Endpoints { service, usable } if self.options.reads.is_some() && service == self.options.service => {
                 self.is_primary = *usable == [self.options.place];
                 self.connected |= self.plan.sidecar.is_none();

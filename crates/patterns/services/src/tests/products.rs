@@ -50,6 +50,17 @@ fn a_grpc_deadline_ends_the_work_behind_it() {
     }
 }
 
+/// The server has begun the work, and has room for more, so the caller must not hear that it is overloaded.
+#[test]
+fn a_grpc_deadline_that_passes_first_at_the_server_is_a_timeout() {
+    let services = "[config.services]\ndb = { profile = 'grpc-go', time = '3s' }";
+    let calls = "[config.calls]\nprofile = 'grpc-go'\ntimeout = '500ms'\nretries = 1\nretry_on = ['overloaded']";
+    let rest = "[workload]\npace = { rate = '5/s' }\n[[clock]]\nnode = 'db'\ndrift = '1%'";
+    let report = run_for("5s", &format!("{services}\n{calls}\n{rest}"));
+    assert!(count(&report, "cancelled") > 5);
+    assert_eq!(count(&report, "retries"), 0);
+}
+
 #[test]
 fn tomcat_works_on_when_its_caller_has_given_up() {
     let text = "[config.services]\nshop = { profile = 'tomcat', time = '2s' }\n[config.calls]\ncancel = true";
