@@ -63,6 +63,9 @@ impl Command {
             Self::Line(line) => words_of(line).ok_or("a quote is not closed")?,
             Self::Words(words) => words.clone(),
         };
+        if self.ends_with_a_script() {
+            return Err("`command` ends with a script for a shell, which would take the first of them for its name");
+        }
         let line = match self {
             Self::Words(words) => return Ok(Self::Words([words.clone(), args].concat())),
             Self::Line(line) => line.trim_end(),
@@ -77,6 +80,18 @@ impl Command {
         }
         let quoted = args.iter().map(|word| format!(" '{}'", word.replace('\'', r"'\''")));
         Ok(Self::Line(line.to_owned() + &quoted.collect::<String>()))
+    }
+
+    /// Whether it ends as `sh -c SCRIPT` does.
+    fn ends_with_a_script(&self) -> bool {
+        let words = match self {
+            Self::Line(line) => words_of(line).unwrap_or_default(),
+            Self::Words(words) => words.clone(),
+        };
+        let [before @ .., flags, _script] = &words[..] else { return false };
+        let is_shell = |word: &String| matches!(word.rsplit('/').next(), Some("sh" | "bash" | "dash" | "ksh" | "zsh"));
+        let is_flag = |word: &String| word.starts_with('-');
+        is_flag(flags) && flags.contains('c') && before.iter().rfind(|word| !is_flag(word)).is_some_and(is_shell)
     }
 
     /// What is wrong with it.
@@ -177,8 +192,12 @@ mod tests {
         }
         let script = line("# first\nrm lock && exec db").with_args(&line("-x")).unwrap();
         assert_eq!(script.words()[2], "# first\nrm lock && exec db '-x'");
-        for command in ["shop # the server", "psql <<END\nselect 1\nEND", "shop;"] {
+        let scripts = ["sh -c 'exec shop'", "rm lock && /bin/bash -l -ec shop"];
+        for command in ["shop # the server", "psql <<END\nselect 1\nEND", "shop;"].into_iter().chain(scripts) {
             assert!(line(command).with_args(&args).is_err(), "{command}");
+        }
+        for command in [r#"sh -c 'shop "$@"' sh"#, "sh run.sh -c shop.conf", "python3 -c 'import shop'"] {
+            assert!(line(command).with_args(&args).is_ok(), "{command}");
         }
     }
 }
