@@ -75,5 +75,9 @@ fn hashicorp() -> ProfileInfo {
             "The threshold alone decides on a snapshot. The library looks only every SnapshotInterval, which is \
              120 s.",
         )
+        .difference(
+            "With reads = \"lease\" a leader looks at its lease for each read. Consul's default mode does not, so there \
+             a leader that was paused can give a stale answer before it steps down.",
+        )
         .difference("Consul multiplies the timeouts by 5 unless raft_multiplier says otherwise.")
 }
