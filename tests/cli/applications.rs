@@ -230,8 +230,9 @@ fn a_sweep_that_stops_early_claims_nothing_about_its_other_seeds() {
     let failing = place("APP say 'faultlab: sometimes refund false' 'faultlab: always paid false'", "");
     let sweep = |more: &[&str]| failing.run(&[&["sweep", "s.toml", "--seeds", "2"], more].concat()).exits(VIOLATED);
     says(&sweep(&[]), "refund: it never happened");
-    let stopped = sweep(&["--fail-fast"]);
-    assert!(!stopped.out.contains("never happened"), "{}", stopped.out);
+    for stopped in [sweep(&["--fail-fast"]), sweep(&["--fail-fast", "--verbose"])] {
+        assert!(!stopped.out.to_lowercase().contains("never happened"), "{}", stopped.out);
+    }
 
     let place = place("APP say done", "");
     let endless = ["sweep", "s.toml", "--seeds", "100000", "--mix", "calm", "--jobs", "1"];

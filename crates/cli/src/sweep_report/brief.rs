@@ -124,7 +124,7 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
         let also = if shows > 0 { "also violated, by seeds: " } else { "" };
         let _ = writeln!(out, "{} {}", styled(BAD, "✗"), wrapped(&format!("{also}{}", others.join(", ")), "  "));
     }
-    if broken.is_empty() {
+    if broken.is_empty() && seeds > 0 {
         let _ = writeln!(out, "{} no property was violated", styled(GOOD, "✓"));
     }
 }

@@ -5,7 +5,7 @@ use crate::layout::wrapped;
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, styled};
 use crate::run::CARDS;
-use crate::text::{command, never_tested_in_words, plan_options, verdict};
+use crate::text::{command, never_happened, never_tested_in_words, plan_options, verdict};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_search::explore::tally::{Example, Measured, OurFault, Property, Tally, Verdicts};
@@ -25,7 +25,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     }
     our_faults(&mut out, tally);
     plans(&mut out, shown);
-    never(&mut out, tally);
+    never(&mut out, shown);
     distributions(&mut out, tally);
     card(&mut out, shown);
     go_on(&mut out, shown);
@@ -129,8 +129,9 @@ fn plans(out: &mut String, shown: &Shown<'_>) {
     }
 }
 
-fn never(out: &mut String, tally: &Tally) {
-    let happened: Vec<&str> = tally.never_happened().collect();
+fn never(out: &mut String, shown: &Shown<'_>) {
+    let tally = shown.tally;
+    let happened = never_happened(tally, shown.subject.seeds);
     if !happened.is_empty() {
         let text = format!("{}; these runs prove less than they seem to", happened.join(", "));
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "Never happened"), wrapped(&text, "  "));

@@ -102,11 +102,8 @@ impl Shown<'_> {
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();
             lines.push(format!("{name}: unknown for {}{why}", count(property.unknown, "seed")));
         }
-        // The seeds that a failure has cut off might well have reached it.
-        let Verdicts { seeds, failed, .. } = self.tally.verdicts();
-        if failed == 0 || seeds >= self.subject.seeds {
-            let never = self.tally.never_happened();
-            lines.extend(never.map(|name| format!("{name}: it never happened, so these runs prove little")));
+        for name in text::never_happened(self.tally, self.subject.seeds) {
+            lines.push(format!("{name}: it never happened, so these runs prove little"));
         }
         lines
     }

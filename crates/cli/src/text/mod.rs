@@ -288,6 +288,14 @@ pub(super) fn never_tested_in_words(tally: &Tally, pattern: &str) -> Option<Stri
     (!names.is_empty()).then(|| format!("not tested by any seed: {}; `faultlab run` says why", names.join(", ")))
 }
 
+/// What should happen sometimes and did not, in a sweep that was asked for so many seeds. If a failure has cut the
+/// sweep short, it is nothing: the other seeds might well have reached it.
+pub(super) fn never_happened(tally: &Tally, seeds: u64) -> Vec<&str> {
+    let verdicts = tally.verdicts();
+    let is_cut_short = verdicts.failed > 0 && verdicts.seeds < seeds;
+    if is_cut_short { Vec::new() } else { tally.never_happened().collect() }
+}
+
 /// The run as data, with what each property is for.
 pub(super) fn summary(report: &RunReport) -> Data<'_> {
     Data::of(report, self_checks(report))

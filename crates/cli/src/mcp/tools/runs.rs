@@ -89,7 +89,7 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
     options.fail_fast = call.input.flag("fail_fast");
     let swept = ops::sweep(&loaded, &options, &mut call.search_control())?;
     let done = swept.tally.verdicts().seeds;
-    let mut out = format!("{}\n{}", one_line(loaded.scenario().title()), findings(&swept));
+    let mut out = format!("{}\n{}", one_line(loaded.scenario().title()), findings(&swept, seeds));
     if let Some(text) = text::never_tested_in_words(&swept.tally, loaded.scenario().pattern()) {
         let _ = writeln!(out, "- {text}");
     }
@@ -117,7 +117,7 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
 }
 
 /// The verdict of a sweep, what broke, and what is not known.
-fn findings(swept: &Swept) -> String {
+fn findings(swept: &Swept, asked_seeds: u64) -> String {
     let tally = &swept.tally;
     let Verdicts { seeds, failed, unknown, .. } = tally.verdicts();
     let verdict = text::verdict(swept.verdict());
@@ -132,7 +132,7 @@ fn findings(swept: &Swept) -> String {
             let _ = writeln!(out, "? {name}: unknown for {}", count(property.unknown, "seed"));
         }
     }
-    for name in tally.never_happened() {
+    for name in text::never_happened(tally, asked_seeds) {
         let _ = writeln!(out, "? {name}: it never happened, so these runs prove little");
     }
     if unknown > 0 {
