@@ -99,7 +99,7 @@ fn released_paths_and_programs_compile() {
     place.write("at-7d3d61f4/src/lib.rs", library_of_all_paths());
     place.write("at-b63abf34/examples/answers.rs", program_of_all_answers());
     place.assert_compiles("");
-    place.assert_cargo("", &["doc", "--no-deps", "--lib", "--package", "at-7d3d61f4"]);
+    place.assert_cargo("", &["doc", "--release", "--no-deps", "--lib", "--package", "at-7d3d61f4"]);
 }
 
 /// Links and scripts name scenarios and their variants. `tests/scenarios.rs` keeps the list of digests complete.

@@ -50,8 +50,9 @@ impl Place {
     }
 
     /// Checks the types of a crate here, with its tests and examples. Nothing is generated, which takes much longer.
+    /// The crates differ in their profile `dev`, and not in `release`, so with that they share what is checked already.
     pub(crate) fn assert_compiles(&self, krate: &str) {
-        self.assert_cargo(krate, &["check", "--all-targets"]);
+        self.assert_cargo(krate, &["check", "--all-targets", "--release"]);
     }
 
     /// Runs cargo in a crate, which must succeed without a warning.
