@@ -12,10 +12,10 @@ func AddressesCluster(dataCentre string, hosts ...string) *gocql.ClusterConfig {
 	cluster := gocql.NewCluster(hosts...)
 	cluster.Keyspace = "shop"
 	cluster.Consistency = gocql.LocalQuorum
-	// "Local" is where the server that takes the request stands. The policy only
-	// prefers our servers, and falls back on the others unless they are filtered out.
+	// "Local" is where the server that takes the request stands. A filter keeps
+	// the other data centres out, whereas DCAwareRoundRobinPolicy falls back on them.
 	cluster.HostFilter = gocql.DataCenterHostFilter(dataCentre)
-	local := gocql.DCAwareRoundRobinPolicy(dataCentre)
-	cluster.PoolConfig.HostSelectionPolicy = gocql.TokenAwareHostPolicy(local)
+	// If you add a TokenAwareHostPolicy, make a new one for each CreateSession.
+	// Its second use panics, even if the first attempt has failed.
 	return cluster
 }
