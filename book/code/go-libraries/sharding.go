@@ -6,7 +6,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// CartsOptions are for redis.NewClusterClient.
+// CartsOptions are for redis.NewClusterClient. go-redis sends a command again after a
+// timeout, so one HIncrBy can count several times. Write the quantity with HSet.
 //
 // A redirect refreshes the map of slots, but a frozen server sends none, and a read
 // that times out does not refresh it. By default the client then keeps calling that

@@ -1,9 +1,11 @@
 package libraries
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"net"
+	"os"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -52,4 +54,53 @@ func TestTheClientLeavesAFrozenServer(t *testing.T) {
 	})
 	equal(t, "stored by default", stores(plain), false)
 	equal(t, "the default", plain.Options().ClusterStateReloadInterval, time.Minute)
+}
+
+// lateReply times out on the next command about mugs, after Redis has run it.
+type lateReply struct {
+	net.Conn
+	armed *atomic.Bool
+	late  bool
+}
+
+func (c *lateReply) Write(command []byte) (int, error) {
+	c.late = bytes.Contains(command, []byte("mugs")) && c.armed.Swap(false)
+	n, err := c.Conn.Write(command)
+	if c.late && err == nil {
+		_, err = c.Conn.Read(make([]byte, 1)) // Waits until Redis has run it.
+	}
+	return n, err
+}
+
+func (c *lateReply) Read(reply []byte) (int, error) {
+	if c.late {
+		return 0, os.ErrDeadlineExceeded
+	}
+	return c.Conn.Read(reply)
+}
+
+func TestATimeoutRepeatsAWrite(t *testing.T) {
+	t.Parallel()
+	ctx, cart := t.Context(), uniqueName()
+	live := must(redis.ParseURL(serverURL(t, "REDIS_URL")))
+	var armed atomic.Bool
+	options := CartsOptions(nil)
+	options.ReadTimeout = patience // Only lateReply may cause a timeout.
+	options.ClusterSlots = func(context.Context) ([]redis.ClusterSlot, error) {
+		owner := redis.ClusterNode{Addr: ":1"}
+		return []redis.ClusterSlot{{End: 16383, Nodes: []redis.ClusterNode{owner}}}, nil
+	}
+	options.Dialer = func(context.Context, string, string) (net.Conn, error) {
+		conn, err := net.Dial(live.Network, live.Addr)
+		return &lateReply{Conn: conn, armed: &armed}, err
+	}
+	client := redis.NewClusterClient(options)
+	defer client.Close()
+
+	armed.Store(true)
+	check(t, client.HIncrBy(ctx, cart, "mugs", 1).Err())
+	equal(t, "after one HIncrBy", client.HGet(ctx, cart, "mugs").Val(), "2")
+	armed.Store(true)
+	check(t, client.HSet(ctx, cart, "mugs", 1).Err())
+	equal(t, "after one HSet", client.HGet(ctx, cart, "mugs").Val(), "1")
 }
