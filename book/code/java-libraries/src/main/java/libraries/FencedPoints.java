@@ -26,7 +26,11 @@ final class FencedPoints {
             // Do not ask isHeldByCurrentThread() first. It throws after an interrupt, and
             // without unlock() the watchdog extends the lock until the process ends.
             try {
-                lock.unlock();
+                // An earlier attempt that timed out may have left this thread a second
+                // hold, which each update would extend. So free all, even your caller's.
+                do {
+                    lock.unlock();
+                } while (lock.isHeldByCurrentThread());
             } catch (IllegalMonitorStateException lost) {
                 // The lock is gone already.
             }

@@ -142,6 +142,15 @@ class RedissonTest {
     }
 
     @Test
+    void anUpdateAlsoFreesTheHoldOfAnAttemptThatTimedOut() {
+        RFencedLock lock = redis.getFencedLock("points:6");
+        JdbcClient db = customers();
+        lock.lockAndGetToken(); // as if Redis had granted it after the client's timeout
+        assertTrue(FencedPoints.update(lock, db, 1, points -> points + 1));
+        assertFalse(lock.isLocked());
+    }
+
+    @Test
     void onlyTheStorageStopsAFormerHolder() {
         JdbcClient db = customers();
         RFencedLock lock = redis.getFencedLock("points:1");
