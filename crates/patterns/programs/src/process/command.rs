@@ -75,8 +75,10 @@ impl Command {
         if line.contains("<<") || split(line).is_some_and(|(words, _)| words.iter().any(is_comment)) {
             return Err("`command` has a here-document or ends with a comment");
         }
-        if line.ends_with([';', '&', ')']) {
-            return Err("`command` ends with an operator of the shell");
+        let ends_a_block = matches!(line.rsplit([' ', '\n', ';']).next(), Some("fi" | "esac" | "}"))
+            || line.strip_suffix("done").is_some_and(|before| before.trim_end_matches(' ').ends_with([';', '\n']));
+        if line.ends_with([';', '&', ')', '\\']) || ends_a_block {
+            return Err("`command` ends with an operator or a keyword of the shell");
         }
         let quoted = args.iter().map(|word| format!(" '{}'", word.replace('\'', r"'\''")));
         Ok(Self::Line(line.to_owned() + &quoted.collect::<String>()))
@@ -88,10 +90,18 @@ impl Command {
             Self::Line(line) => words_of(line).unwrap_or_default(),
             Self::Words(words) => words.clone(),
         };
-        let [before @ .., flags, _script] = &words[..] else { return false };
         let is_shell = |word: &String| matches!(word.rsplit('/').next(), Some("sh" | "bash" | "dash" | "ksh" | "zsh"));
-        let is_flag = |word: &String| word.starts_with('-');
-        is_flag(flags) && flags.contains('c') && before.iter().rfind(|word| !is_flag(word)).is_some_and(is_shell)
+        let Some(shell) = words.iter().rposition(is_shell) else { return false };
+        let mut has_script = false;
+        let mut rest = words[shell + 1..].iter();
+        while let Some(word) = rest.next() {
+            let Some(flags) = word.strip_prefix('-') else { return has_script && rest.len() == 0 };
+            has_script |= !flags.starts_with('-') && flags.contains('c');
+            if flags.ends_with('o') {
+                rest.next();
+            }
+        }
+        false
     }
 
     /// What is wrong with it.
@@ -192,8 +202,10 @@ mod tests {
         }
         let script = line("# first\nrm lock && exec db").with_args(&line("-x")).unwrap();
         assert_eq!(script.words()[2], "# first\nrm lock && exec db '-x'");
-        let scripts = ["sh -c 'exec shop'", "rm lock && /bin/bash -l -ec shop"];
-        for command in ["shop # the server", "psql <<END\nselect 1\nEND", "shop;"].into_iter().chain(scripts) {
+        let scripts = ["sh -c 'exec shop'", "rm lock && /bin/bash -l -ec shop", "bash -eo pipefail -c -- shop"];
+        let endings =
+            ["shop # the server", "psql <<END\nselect 1\nEND", "shop;", "shop \\\n", "while :; do shop; done"];
+        for command in endings.into_iter().chain(scripts) {
             assert!(line(command).with_args(&args).is_err(), "{command}");
         }
         for command in [r#"sh -c 'shop "$@"' sh"#, "sh run.sh -c shop.conf", "python3 -c 'import shop'"] {
