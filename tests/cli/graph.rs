@@ -207,3 +207,19 @@ fn a_partition_lasts_longer_than_its_callers_send() {
         fault = [{ at = '5s', for = '10s', partition = ['api', 'db'] }]";
     assert!(cause("40s", more).starts_with("db was cut off from callers from 5 s to 15 s"));
 }
+
+#[test]
+fn a_cancelled_request_is_neither_an_overload_nor_a_slowdown() {
+    let told = |more: &str| {
+        let head = "title = 'T'\npattern = 'services'\nduration = '10s'\nconfig.calls.cancel = true\n";
+        Place::with(&[("s.toml", &format!("{head}{more}"))]).run(&["run", "s.toml", "--no-files"]).out
+    };
+    let slow = "{ time = { mean = '100ms' }, workers = 1000, instances = 2 }";
+    let given_up =
+        told(&format!("config.services = {{ a.calls = ['b'], b = {slow} }}\nworkload.call.timeout = '200ms'"));
+    assert!(given_up.contains("timeout") && !given_up.contains("overloaded"), "{given_up}");
+    let hedged = told(&format!("config.services.b = {slow}\nconfig.calls.hedge = '100ms'"));
+    assert!(hedged.contains("cancelled") && !hedged.contains("overloaded"), "{hedged}");
+    let full = told("config.services.a = { time = '100ms', queue = 1000 }\nworkload.pace.rate = '150/s'");
+    assert!(full.contains("saturated") && !full.contains("as long"), "{full}");
+}

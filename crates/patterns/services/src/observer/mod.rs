@@ -64,6 +64,8 @@ struct Watched {
     queue: u64,
     /// The mean time of the work at each endpoint.
     usual_work: Vec<Span>,
+    /// How many requests of the present slice have ended before the work on them was done.
+    cut_short: u64,
 }
 
 impl Watched {
@@ -76,6 +78,7 @@ impl Watched {
             whole_usage: Usage::default(),
             queue: 0,
             usual_work,
+            cut_short: 0,
         }
     }
 
@@ -189,6 +192,7 @@ impl Observer {
             numbers.p50 = latency.quantile(500);
             numbers.p99 = latency.quantile(990);
             usage.write_to(&mut numbers, length);
+            watched.allow_for_cut_work(&mut numbers);
             watched.whole_usage.add(usage);
             watched.service.slices.push(numbers);
             watched.now.queue = watched.queue;

@@ -9,7 +9,7 @@ use crate::{LIMITED, NO_CONNECTION, THROTTLED};
 use faultlab_core::actor::Effect;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_report::graph::{CallNumbers, USERS};
+use faultlab_report::graph::{CallNumbers, Numbers, USERS};
 
 /// The open calls and attempts of a node, by their places in its slabs.
 #[derive(Default)]
@@ -24,6 +24,8 @@ struct OpenCall {
     route: u32,
     is_optional: bool,
     last_failure: Option<Failure>,
+    /// How many of its attempts have not ended.
+    open: u32,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -34,6 +36,19 @@ struct OpenAttempt {
     /// When the instance got the request, and when it answered.
     arrived: Option<Time>,
     answered: Option<Time>,
+    need: Need,
+}
+
+/// Whether the call of an attempt still needs its answer.
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Need {
+    #[default]
+    Waits,
+    /// It was cancelled because the time ran out, here or further up.
+    GaveUp,
+    /// It was cancelled because a hedge has won, or another call has failed.
+    Needless,
+    Ended,
 }
 
 /// An entry of a list that grows as needed.
@@ -57,6 +72,12 @@ impl Caller {
         self.attempts.get_mut(attempt.place as usize).filter(|open| open.number == attempt.number)
     }
 
+    /// A call has ended, and cancels the attempts that it still has open.
+    fn cancel(&mut self, call: u32, need: Need) {
+        let attempts = self.attempts.iter_mut().filter(|open| open.call == call && open.need == Need::Waits);
+        attempts.for_each(|open| open.need = need);
+    }
+
     /// One of its requests has reached an instance.
     pub(super) fn arrived(&mut self, attempt: Attempt, now: Time) {
         if let Some(open) = self.attempt(attempt) {
@@ -75,6 +96,15 @@ impl Watched {
             } else if name == THROTTLED.name {
                 self.now.throttled += amount;
             }
+        }
+    }
+
+    /// Work that was cut short has used workers too. If that explains the time, there is no sign of a slowdown.
+    pub(super) fn allow_for_cut_work(&mut self, numbers: &mut Numbers) {
+        let cut_short = std::mem::take(&mut self.cut_short);
+        let longest = self.usual_work.iter().copied().max().unwrap_or(Span::ZERO);
+        if cut_short > 0 && numbers.work < (numbers.usual_work + longest.times(cut_short)).times(2) {
+            numbers.work = numbers.work.min(numbers.usual_work);
         }
     }
 
@@ -107,7 +137,7 @@ impl Observer {
                     watched.add_usual_work(asked.endpoint, self.slice, now.since(self.began));
                 }
                 NodeEvent::Left { job, status, .. } => {
-                    meter.set_worked(job.place, false);
+                    watched.cut_short += u64::from(!meter.set_worked(job.place, false));
                     // No call lies between its work and its failure.
                     let is_own = matches!(before, Some(&NodeEvent::Worked { job: worked, .. }) if worked == job);
                     watched.now.own_errors += u64::from(is_own && status == Status::Failed);
@@ -149,12 +179,14 @@ impl Observer {
             }
         }
         let mut is_optional = false;
+        let mut has_failed = false;
         for event in &calls.deeds {
             let caller = &mut self.callers[node.index()];
             match *event {
                 NodeEvent::Needs { optional, .. } => is_optional = optional,
+                NodeEvent::Left { status, .. } => has_failed = status == Status::Failed,
                 NodeEvent::Called { route, call } => {
-                    let open = OpenCall { began: now, route, is_optional, last_failure: None };
+                    let open = OpenCall { began: now, route, is_optional, ..Default::default() };
                     match call {
                         Some(call) => *entry(&mut caller.calls, call.place) = open,
                         None => {
@@ -173,6 +205,7 @@ impl Observer {
                     let open =
                         OpenAttempt { number: attempt.number, call: call.place, sent: now, ..Default::default() };
                     *entry(&mut caller.attempts, attempt.place) = open;
+                    entry(&mut caller.calls, call.place).open += 1;
                     let to = target(route, instance);
                     let retries = u64::from(context.0.attempt == Nth::Retry);
                     let numbers = &mut self.services[callee(route)].now;
@@ -187,15 +220,32 @@ impl Observer {
                 NodeEvent::Ended { route, instance, attempt, status } => {
                     let failure = if status == Status::Ok { None } else { failures.next() };
                     let open = *entry(&mut caller.attempts, attempt.place);
-                    entry(&mut caller.calls, open.call).last_failure = failure;
+                    entry(&mut caller.attempts, attempt.place).need = Need::Ended;
+                    if open.need == Need::Waits {
+                        let call = entry(&mut caller.calls, open.call);
+                        call.last_failure = failure;
+                        call.open = call.open.saturating_sub(1);
+                    }
+                    // An instance confirms a cancellation with the status of an overload.
+                    let failure = match (failure, open.need) {
+                        (Some(Failure::Overloaded), Need::GaveUp) => Some(Failure::Timeout),
+                        (Some(Failure::Overloaded), Need::Needless) => continue,
+                        _ => failure,
+                    };
                     self.attempt_ended(world, target(route, instance), callee(route), open, failure);
                     if failure.is_some() {
                         self.between(from, callee(route)).failed_requests += 1;
                     }
                 }
-                NodeEvent::Closed { call, status: Some(status) } => {
+                NodeEvent::Closed { call, status } => {
                     let open = *entry(&mut caller.calls, call.place);
-                    self.call_ended(from, callee(open.route), open, status, now);
+                    if open.open > 0 && calls.routes[open.route as usize].plan.cancel {
+                        let is_needless = status.map_or(has_failed, |status| status == Status::Ok);
+                        caller.cancel(call.place, if is_needless { Need::Needless } else { Need::GaveUp });
+                    }
+                    if let Some(status) = status {
+                        self.call_ended(from, callee(open.route), open, status, now);
+                    }
                 }
                 _ => {}
             }

@@ -103,9 +103,11 @@ impl Meter {
         self.levels.paused > 0
     }
 
-    pub(super) fn set_worked(&mut self, place: u32, is_worked: bool) {
+    /// Returns whether the work on that request was done before.
+    pub(super) fn set_worked(&mut self, place: u32, is_worked: bool) -> bool {
         let was_worked = std::mem::replace(entry(&mut self.is_worked, place), is_worked);
         self.worked = self.worked + usize::from(is_worked) - usize::from(was_worked);
+        was_worked
     }
 
     fn advance(&mut self, now: Time) {
