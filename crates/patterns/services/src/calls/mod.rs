@@ -216,10 +216,15 @@ impl<T: Copy> Calls<T> {
         };
         if let Some(status) = refused {
             self.deeds.push(NodeEvent::Withheld { call: id, status });
-            if call.open == 0 {
-                self.finish(id, status, ctx);
+            if call.open > 0 {
+                return;
             }
-            return;
+            // For a caller that keeps connections, having none is a refused attempt, which it may retry.
+            if status == Status::Refused && route.broken.is_some() && route.usable().is_empty() {
+                call.made += 1;
+                return self.retry_or_finish(id, Failure::Refused, ctx);
+            }
+            return self.finish(id, status, ctx);
         }
         if let Some(counter) = counter {
             ctx.count(counter, 1);
@@ -325,6 +330,14 @@ impl<T: Copy> Calls<T> {
             call.made -= 1;
             return self.attempt(id, None, ctx);
         }
+        self.retry_or_finish(id, failure, ctx);
+    }
+
+    /// An attempt of a call has failed.
+    fn retry_or_finish(&mut self, id: SlabKey, failure: Failure, ctx: &mut Context<Msg>) {
+        let now = ctx.steady();
+        let call = self.calls.get_mut(id).expect("a call that goes on has not ended");
+        let route = &mut self.routes[call.need.route as usize];
         if std::mem::take(&mut call.retried) {
             route.end_retry();
         }
@@ -337,7 +350,7 @@ impl<T: Copy> Calls<T> {
         }
         // A hedge that is still under way may yet succeed.
         if call.open == 0 {
-            self.finish(id, status, ctx);
+            self.finish(id, failure.status(), ctx);
         }
     }
 

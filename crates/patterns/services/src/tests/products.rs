@@ -61,6 +61,18 @@ fn a_grpc_deadline_that_passes_first_at_the_server_is_a_timeout() {
     assert_eq!(count(&report, "retries"), 0);
 }
 
+/// grpc-go 1.85 with five attempts and this backoff loses no call in such an outage.
+#[test]
+fn grpc_retries_while_no_instance_has_a_connection() {
+    let failed = |retries: u32| {
+        let calls = format!("[config.calls]\nprofile = 'grpc-go'\nretries = {retries}\nbackoff = '1s'");
+        let crash = "[[fault]]\nat = '1s'\nfor = '500ms'\ncrash = 'shop'";
+        run_for("8s", &format!("[config.services]\nshop = {{ startup = '10ms' }}\n{calls}\n{crash}")).stats.failed
+    };
+    assert!(failed(0) > 10);
+    assert_eq!(failed(4), 0);
+}
+
 #[test]
 fn tomcat_works_on_when_its_caller_has_given_up() {
     let text = "[config.services]\nshop = { profile = 'tomcat', time = '2s' }\n[config.calls]\ncancel = true";
