@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgconn/ctxwatch"
 	"github.com/jackc/pgx/v5/stdlib"
 )
 
@@ -26,6 +28,13 @@ func OpenShare(url string, allowed, maxInstances int) (*sql.DB, error) {
 	// The pool also connects in the background, one at a time and with no deadline.
 	// A single attempt that gets no answer could block all queries for ever.
 	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 5*time.Second)
+	// By default a cancelled query loses its connection, and the pool opens the next
+	// while the server still counts the old one. This keeps it if the server answers.
+	config.BuildContextWatcherHandler = func(conn *pgconn.PgConn) ctxwatch.Handler {
+		return &pgconn.CancelRequestContextWatcherHandler{
+			Conn: conn, DeadlineDelay: time.Second,
+		}
+	}
 	db := stdlib.OpenDB(*config)
 	share := allowed / maxInstances
 	db.SetMaxOpenConns(share)

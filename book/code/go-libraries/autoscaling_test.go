@@ -1,9 +1,11 @@
 package libraries
 
 import (
+	"context"
 	"database/sql"
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 )
@@ -39,4 +41,24 @@ func TestAllInstancesFitIntoTheDatabase(t *testing.T) {
 func TestAShareGivesUpOnASilentDatabase(t *testing.T) {
 	t.Parallel()
 	expectConnectTimeout(t, must(OpenShare(silentDatabase(t), 4, 2)))
+}
+
+func TestACancelledQueryKeepsItsConnection(t *testing.T) {
+	t.Parallel()
+	address, _ := newSchema(t)
+	db := must(OpenShare(address, 1, 1))
+	defer db.Close()
+	backend := func() (pid int) {
+		check(t, db.QueryRow("SELECT pg_backend_pid()").Scan(&pid))
+		return pid
+	}
+	// On a busy machine, an attempt may end before the server has answered.
+	eventually(t, "a connection outlives its cancelled query", func() bool {
+		before := backend()
+		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+		defer cancel()
+		_, err := db.ExecContext(ctx, "SELECT pg_sleep(60)")
+		answer, ok := errors.AsType[*pgconn.PgError](err)
+		return ok && answer.Code == "57014" && backend() == before
+	})
 }
