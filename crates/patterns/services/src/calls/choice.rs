@@ -46,6 +46,10 @@ impl Choice {
         Self::Ring(Ring::new(POINTS))
     }
 
+    pub(super) fn is_pick_first(&self) -> bool {
+        matches!(self, Self::Connection { random: false, .. })
+    }
+
     /// These instances are asked from now on.
     pub(super) fn list(&mut self, usable: &[u32]) {
         match self {

@@ -361,7 +361,9 @@ impl Route {
         if let Some(slow_start) = &mut self.slow_start {
             slow_start.thin(now, &mut candidates, rng);
         }
-        let chosen = self.choice.as_mut().and_then(|choice| choice.pick(now, key, &candidates, rng));
+        // One request that avoids an instance must not take all later ones with it.
+        let choice = self.choice.as_mut().filter(|choice| other.is_none() || !choice.is_pick_first());
+        let chosen = choice.and_then(|choice| choice.pick(now, key, &candidates, rng));
         match chosen.filter(|chosen| other != Some(*chosen)) {
             Some(chosen) => self.balancer.pick(now, &[chosen], rng) as u32,
             None => self.balancer.pick(now, &candidates, rng) as u32,

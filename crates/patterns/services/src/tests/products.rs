@@ -74,6 +74,17 @@ fn grpc_retries_while_no_instance_has_a_connection() {
 }
 
 #[test]
+fn a_hedge_does_not_move_a_grpc_caller() {
+    let services = "[config.services]\nshop = { instances = 2, time = '10ms' }";
+    let calls = "[config.calls]\nprofile = 'grpc-go'\nhedge = '50ms'";
+    let pause = "[[fault]]\nat = '1s'\nfor = '200ms'\npause = 'shop-1'";
+    let errors = "[[fault]]\nat = '2s'\nerrors = { who = 'shop-2' }";
+    let report = run_for("4s", &format!("{services}\n{calls}\n{pause}\n{errors}"));
+    assert!(count(&report, "hedges") > 0);
+    assert_eq!(report.stats.failed, 0);
+}
+
+#[test]
 fn tomcat_works_on_when_its_caller_has_given_up() {
     let text = "[config.services]\nshop = { profile = 'tomcat', time = '2s' }\n[config.calls]\ncancel = true";
     assert_eq!(count(&run_for("2s", text), "cancelled"), 0);

@@ -46,6 +46,8 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
         .difference("The waits between tries to connect double and have no jitter. grpc-go multiplies by 1.6, plus or minus 20 %.")
         .difference("A caller learns of a lost connection from its next request. grpc-go learns of it at once.")
         .difference("`timeout` is for each attempt. A gRPC deadline covers all retries: use `total_timeout` for that.")
+        .difference("grpc-go has no hedging. With `hedge`, the copy goes to another instance, as over a second connection.")
+        .difference("A service whose own call fails answers with an `error`. If yours passes UNAVAILABLE on, add that kind to `retry_on`.")
 }
 
 fn go_zero() -> ProfileInfo {
