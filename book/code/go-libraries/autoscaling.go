@@ -30,6 +30,7 @@ func OpenShare(url string, allowed, maxInstances int) (*sql.DB, error) {
 	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 5*time.Second)
 	// By default a cancelled query loses its connection, and the pool opens the next
 	// while the server still counts the old one. This keeps it if the server answers.
+	// A transaction still loses its connection if the context of BeginTx ends.
 	config.BuildContextWatcherHandler = func(conn *pgconn.PgConn) ctxwatch.Handler {
 		return &pgconn.CancelRequestContextWatcherHandler{
 			Conn: conn, DeadlineDelay: time.Second,

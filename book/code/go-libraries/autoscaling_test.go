@@ -61,4 +61,11 @@ func TestACancelledQueryKeepsItsConnection(t *testing.T) {
 		answer, ok := errors.AsType[*pgconn.PgError](err)
 		return ok && answer.Code == "57014" && backend() == before
 	})
+
+	before := backend()
+	ctx, cancel := context.WithCancel(t.Context())
+	tx := must(db.BeginTx(ctx, nil))
+	cancel()
+	tx.Rollback()
+	equal(t, "a cancelled transaction keeps its connection", backend() == before, false)
 }
