@@ -46,6 +46,7 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
         .difference("The waits between tries to connect double and have no jitter. grpc-go multiplies by 1.6, plus or minus 20 %.")
         .difference("A caller learns of a lost connection from its next request. grpc-go learns of it at once.")
         .difference("`timeout` is for each attempt. A gRPC deadline covers all retries: use `total_timeout` for that.")
+        .difference("`retries` has no upper limit. grpc-go makes at most five attempts, unless WithMaxCallAttempts allows more.")
         .difference("grpc-go has no hedging. With `hedge`, the copy goes to another instance, as over a second connection.")
         .difference("A service whose own call fails answers with an `error`. If yours passes UNAVAILABLE on, add that kind to `retry_on`.")
 }
@@ -74,6 +75,7 @@ fn grpc_go() -> ProfileInfo {
         .value("balancer", "balancer/pickfirst/pickfirst.go", "pick_first")
         .unset("eject", OUTLIERS, "only with an outlier detection policy")
         .rule("A caller stays with its instance until the connection fails.", "balancer/pickfirst/pickfirst.go")
+        .difference("The share of ejected instances is rounded down, to at least one. grpc-go rounds up, so for 2 of 15 write `most = \"14%\"`.")
         .difference("Retry throttling and a server's pushback are not modelled. `budget` comes close to the first.");
     with_ejection(info, CallProfile::GrpcGo, OUTLIERS)
 }
