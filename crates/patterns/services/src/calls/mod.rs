@@ -220,7 +220,9 @@ impl<T: Copy> Calls<T> {
                 return;
             }
             // For a caller that keeps connections, having none is a refused attempt, which it may retry.
-            if status == Status::Refused && route.broken.is_some() && route.usable().is_empty() {
+            // Without a wait, all retries would meet the same in this very step.
+            let has_no_connection = route.broken.is_some() && route.usable().is_empty();
+            if status == Status::Refused && has_no_connection && route.plan.backoff.is_some() {
                 call.made += 1;
                 return self.retry_or_finish(id, Failure::Refused, ctx);
             }

@@ -64,13 +64,14 @@ fn a_grpc_deadline_that_passes_first_at_the_server_is_a_timeout() {
 /// grpc-go 1.85 with five attempts and this backoff loses no call in such an outage.
 #[test]
 fn grpc_retries_while_no_instance_has_a_connection() {
-    let failed = |retries: u32| {
-        let calls = format!("[config.calls]\nprofile = 'grpc-go'\nretries = {retries}\nbackoff = '1s'");
+    let failed = |retries: &str| {
+        let calls = format!("[config.calls]\nprofile = 'grpc-go'\n{retries}");
         let crash = "[[fault]]\nat = '1s'\nfor = '500ms'\ncrash = 'shop'";
         run_for("8s", &format!("[config.services]\nshop = {{ startup = '10ms' }}\n{calls}\n{crash}")).stats.failed
     };
-    assert!(failed(0) > 10);
-    assert_eq!(failed(4), 0);
+    assert!(failed("") > 10);
+    assert!(failed("retries = 1000000") > 10);
+    assert_eq!(failed("retries = 4\nbackoff = '1s'"), 0);
 }
 
 #[test]

@@ -42,7 +42,7 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
         .unset("retries", "stream.go", "only with a retry policy in the service config")
         .assumed("retry_on", "a retry policy must name its status codes, and most name UNAVAILABLE")
         .rule("An instance without a connection gets no requests, and a request that was never sent is no attempt.", "stream.go")
-        .rule("If no instance has a connection, the attempt fails at once, and can be retried.", "picker_wrapper.go")
+        .rule("If no instance has a connection, the attempt fails at once, and can be retried after the `backoff`.", "picker_wrapper.go")
         .difference("The waits between tries to connect double and have no jitter. grpc-go multiplies by 1.6, plus or minus 20 %.")
         .difference("A caller learns of a lost connection from its next request. grpc-go learns of it at once.")
         .difference("`timeout` is for each attempt. A gRPC deadline covers all retries: use `total_timeout` for that.")
