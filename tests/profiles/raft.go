@@ -8,9 +8,26 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// elect runs an idle server of the cluster whose addresses are its arguments.
+// syncingStore keeps its log in memory, and waits for the disk as a durable store does.
+type syncingStore struct {
+	*raft.InmemStore
+	file *os.File
+}
+
+func (s syncingStore) StoreLogs(logs []*raft.Log) error {
+	if _, err := s.file.WriteString("."); err != nil {
+		return err
+	}
+	if err := s.file.Sync(); err != nil {
+		return err
+	}
+	return s.InmemStore.StoreLogs(logs)
+}
+
+// elect runs a server of the cluster whose addresses are its arguments.
 func elect() {
 	own := flag.String("address", "", "this server's address")
+	busy := flag.Bool("busy", false, "write ten times a second while this server leads")
 	var cluster raft.Configuration
 	for _, host := range arguments() {
 		server := raft.Server{ID: raft.ServerID(host), Address: raft.ServerAddress(host + ":80")}
@@ -20,10 +37,17 @@ func elect() {
 	config.LocalID = raft.ServerID(*own)
 	transport, err := raft.NewTCPTransport(*own+":80", nil, 3, 10*time.Second, os.Stderr)
 	check(err)
-	store := raft.NewInmemStore()
+	file, err := os.Create("log")
+	check(err)
+	store := syncingStore{raft.NewInmemStore(), file}
 	snapshots := raft.NewInmemSnapshotStore()
 	node, err := raft.NewRaft(config, &raft.MockFSM{}, store, store, snapshots, transport)
 	check(err)
 	check(node.BootstrapCluster(cluster).Error())
-	select {} // the scenario finds the leader in the library's log
+	// The scenario finds the leader in the library's log.
+	for range time.Tick(100 * time.Millisecond) {
+		if *busy && node.State() == raft.Leader && node.Apply(nil, time.Second).Error() == nil {
+			event("ok")
+		}
+	}
 }

@@ -139,5 +139,11 @@ ROWS = {
         Row("raft", "from the leader's crash to a new leader, s",
             first("leader", after=8),
             Tolerance(0.1, 0.5, "a heartbeat; timeouts of 1 to 2 s, split votes")),
+        Row("raft/stall", "elections while the leader's disk stalls for 7 s",
+            count("leader", start=8), EXACT),
+        Row("raft/stall", "operations that succeed after the first second of it",
+            count("ok", start=9, end=15), EXACT),
+        Row("raft/slow-disks", "elections while each sync takes 600 ms",
+            count("leader", start=8), EXACT),
     ],
 }

@@ -68,10 +68,11 @@ pub trait Protocol: Data {
     }
 
     /// Whether this message waits until the earlier writes of its sender are durable. A real program waits for its own syncs, so its
-    /// messages do not.
+    /// messages do not. Nor do those that a model sends as if from another thread.
     #[doc(hidden)]
     #[inline]
-    fn waits_for_sync(&self) -> bool {
+    fn waits_for_sync(&self, sender: &super::Node<Self>) -> bool {
+        let _ = sender;
         true
     }
 

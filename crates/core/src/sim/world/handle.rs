@@ -292,8 +292,9 @@ impl<P: Protocol> World<P> {
     /// Whether a message or a reply must wait until the node's writes are durable.
     #[inline(always)]
     fn must_hold(&self, node: NodeId, effect: &Effect<P>) -> bool {
-        let may_overtake = matches!(effect, Effect::Send { message, .. } if !message.waits_for_sync());
-        !may_overtake && self.hosts[node.index()].disk.is_behind() && self.barrier
+        let host = &self.hosts[node.index()];
+        let may_overtake = || matches!(effect, Effect::Send { message, .. } if !message.waits_for_sync(&host.node));
+        host.disk.is_behind() && self.barrier && !may_overtake()
     }
 
     /// Hands a message to the network.

@@ -4,10 +4,12 @@
 use super::automation::Automated;
 use super::disk::{Disk, Write};
 use super::message::{Answer, Call, Msg, Request, Timer};
+use super::server::Server;
 use super::store::Catalog;
+use faultlab_consensus::raft::Core;
 use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
 use faultlab_consensus::raft::message::{CoreTimer, Message};
-use faultlab_core::actor::{Embeds, Protocol};
+use faultlab_core::actor::{Embeds, Node, Protocol};
 
 impl Protocol for Msg {
     type Timer = Timer;
@@ -49,6 +51,12 @@ impl Protocol for Msg {
             Self::Dependable { .. } => "dependable",
             Self::Zone(message) => message.kind(),
         }
+    }
+
+    #[inline]
+    fn waits_for_sync(&self, sender: &Node<Self>) -> bool {
+        let is_bare = matches!(self, Self::Raft(message) if message.is_bare());
+        !(is_bare && sender.actor_as::<Server>().and_then(Server::core).is_some_and(Core::has_bare_heartbeats))
     }
 
     fn kinds() -> Vec<&'static str> {

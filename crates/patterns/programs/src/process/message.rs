@@ -5,7 +5,7 @@ use super::segment::Signal;
 use super::services;
 use super::settings::{Config, Load};
 use super::workload::{Answer, Op};
-use faultlab_core::actor::{FaultNews, Protocol};
+use faultlab_core::actor::{FaultNews, Node, Protocol};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
 use faultlab_history::history::Datum;
@@ -105,7 +105,7 @@ impl Protocol for Msg {
         self.signal.as_ref().map_or(line, |signal| signal.size()) as u32
     }
 
-    fn waits_for_sync(&self) -> bool {
+    fn waits_for_sync(&self, _sender: &Node<Self>) -> bool {
         matches!(self.signal.as_deref(), Some(Signal::Synced(_)))
     }
 }

@@ -131,7 +131,9 @@ impl<P: Protocol> World<P> {
     fn apply(&mut self, node: NodeId, effect: Effect<P>, cause: RecordId) {
         let (host, pending) = (&mut self.hosts[node.index()], &mut self.driven.steering.nodes[node.index()]);
         match effect {
-            Effect::Send { to, message } if !message.waits_for_sync() => self.send_now(node, to, message, cause),
+            Effect::Send { to, message } if !message.waits_for_sync(&host.node) => {
+                self.send_now(node, to, message, cause)
+            }
             Effect::Send { .. } | Effect::Reply { .. } if pending.awaits_sync.is_some() && self.barrier => {
                 pending.held.push((effect, Cause(cause)));
             }

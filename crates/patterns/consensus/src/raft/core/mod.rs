@@ -39,6 +39,7 @@
 //! | `transfer` | handing over the leadership | dissertation 3.10 |
 //! | `membership_change` | changing the members, step by step | 6; dissertation 4.2 |
 //! | `ticks` | time measured in ticks | etcd |
+//! | `hashicorp` | followers that poll, and heartbeats that pass the disk | HashiCorp's raft |
 //! | `observe`, `summary`, `notation` | what hosts, properties and reports see of a core | |
 
 pub(super) mod bugs;
@@ -47,6 +48,7 @@ pub mod disk;
 mod election;
 mod electorate;
 mod follow;
+mod hashicorp;
 mod leader;
 mod lease;
 mod log;
@@ -176,13 +178,6 @@ impl<S: StateMachine> Core<S> {
             early: Early::default(),
             watch: Watch::Restarting,
         }
-    }
-
-    /// The same with the followers of HashiCorp's library. They notice a lost leader only when a timer that runs on fires, and refuse
-    /// votes until then. So an election waits for the slowest server of a majority, and not for the quickest.
-    #[doc(hidden)]
-    pub fn polling_for_leader(self) -> Self {
-        Self { watch: Watch::Polling { heard: LocalTime::default() }, ..self }
     }
 
     /// The same, where only `voters` take part in the beginning, and the others stand by until they are added.

@@ -122,13 +122,20 @@ impl<S: StateMachine> Core<S> {
     /// Asks all members whether this server still leads.
     pub(super) fn ask_everybody(&mut self, ctx: &mut Context<Message<S>>) {
         for slot in self.parts().all().without(self.own()).iter() {
-            self.send_heartbeat(slot, ctx);
+            if self.has_bare_heartbeats() {
+                self.send_bare_heartbeat(slot, ctx);
+            } else {
+                self.send_heartbeat(slot, ctx);
+            }
         }
     }
 
     /// The next heartbeats are due. They contain entries for followers that lack some and may be sent them.
     pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<Message<S>>) {
         self.begin_lease_round(ctx);
+        if self.has_bare_heartbeats() {
+            self.ask_everybody(ctx);
+        }
         let last = ctx.disk().last_index();
         for slot in self.parts().all().without(self.own()).iter() {
             let Role::Leader(leader) = &mut self.role else { return };
@@ -196,6 +203,8 @@ impl<S: StateMachine> Core<S> {
             progress.round = round;
         }
         match outcome {
+            // Even a follower that refuses every append answers a bare heartbeat, so that is no progress.
+            Appending::Matched { index: 0 } if self.has_bare_heartbeats() => {}
             Appending::Matched { index } => self.on_matched(slot, index, ctx),
             Appending::Conflict { prev, term, first } => self.on_conflict(slot, prev, term, first, ctx),
             Appending::Deposed => {}

@@ -28,7 +28,7 @@ const HEARTBEAT: Timer = Timer::Raft(CoreTimer::Heartbeat);
 
 pub(crate) fn monitor(config: &Config) -> Lookahead<Msg> {
     let servers = config.nodes;
-    let polls = config.polls_for_leader();
+    let polls = config.is_like_hashicorp();
     Lookahead::new(vec![SERVERS, CLIENTS], move |mut fork, node| {
         if fork.actor::<Client>(node).is_some() {
             return client_retries(fork, node, servers);

@@ -5,6 +5,7 @@ use faultlab_scenario::ProfileInfo;
 
 const EMBED: &str = "server/embed/config.go";
 const SERVER: &str = "server/etcdserver/server.go";
+const RANGE: &str = "`election_timeout` is the range that servers draw from. For the product's 5 s write \"5s..10s\".";
 
 pub(super) fn all() -> Vec<ProfileInfo> {
     vec![etcd(), hashicorp()]
@@ -43,6 +44,16 @@ fn etcd() -> ProfileInfo {
              is a voter at once unless it is added as a learner.",
         )
         .difference(
+            "A leader syncs an entry before it sends it, so a write waits for two syncs in a row. etcd's leader does \
+             both at once.",
+        )
+        .difference(
+            "Every change of members is tried. By default etcd refuses a removal that would leave no working majority, \
+             and an addition while a voter is unreachable (strict-reconfig-check).",
+        )
+        .difference("A member that has lost its disk joins again by itself. In etcd it must be removed and added anew.")
+        .difference(RANGE)
+        .difference(
             "Repeated writes are recognised by the client's session. etcd has no such sessions, so a write that \
              is repeated can apply twice.",
         )
@@ -66,6 +77,7 @@ fn hashicorp() -> ProfileInfo {
         .value("snapshot_keep", "config.go", "TrailingLogs")
         .rule("A follower notices a lost leader only when its timer fires, which heartbeats do not restart.", "raft.go")
         .rule("It refuses votes until then, so an election waits for the slowest server of a majority.", "raft.go")
+        .rule("Heartbeats do not wait for the disk. A leader whose disk has stalled stays, and commits nothing.", "replication.go")
         .assumed("reads", "the application calls VerifyLeader; for Consul's default mode write \"lease\"")
         .assumed("follower_reads", "only the leader verifies")
         .assumed("request_timeout", "clients belong to the application")
@@ -79,5 +91,13 @@ fn hashicorp() -> ProfileInfo {
             "With reads = \"lease\" a leader looks at its lease for each read. Consul's default mode does not, so there \
              a leader that was paused can give a stale answer before it steps down.",
         )
+        .difference(
+            "A leader that is cut off steps down even while its disk has stalled. The library waits for the disk first.",
+        )
+        .difference(
+            "A follower that returns gets its entries at once. The library waits up to 10 s between failed appends, so \
+             in a quick rolling restart writes can stall for that long, without an election.",
+        )
+        .difference(RANGE)
         .difference("Consul multiplies the timeouts by 5 unless raft_multiplier says otherwise.")
 }

@@ -28,8 +28,8 @@ impl Config {
         }
     }
 
-    /// Whether its followers are those of [`Core::polling_for_leader`](crate::raft::Core::polling_for_leader).
-    pub(crate) fn polls_for_leader(&self) -> bool {
+    /// Whether its servers are those of [`Core::like_hashicorp`](crate::raft::Core::like_hashicorp).
+    pub(crate) fn is_like_hashicorp(&self) -> bool {
         self.profile == Some(Profile::Hashicorp)
     }
 }

@@ -11,7 +11,7 @@ use crate::raft::core::summary::standing;
 use crate::raft::disk::{Index, RaftDisk, RaftWrite};
 use crate::raft::membership::Refusal;
 use crate::raft::message::{CoreOp, CoreRet, CoreTimer, Message};
-use faultlab_core::actor::{Actor, Context, Durable, Embeds, OpId, Protocol, StateLines};
+use faultlab_core::actor::{Actor, Context, Durable, Embeds, Node, OpId, Protocol, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
@@ -194,6 +194,12 @@ impl Protocol for Msg {
             Self::Request { .. } | Self::Response { .. } => 64,
         }
     }
+
+    #[inline]
+    fn waits_for_sync(&self, sender: &Node<Self>) -> bool {
+        let is_bare = matches!(self, Self::Raft(message) if message.is_bare());
+        !(is_bare && sender.actor_as::<Server>().is_some_and(|server| server.core.has_bare_heartbeats()))
+    }
 }
 
 impl Embeds<Message<Store>> for Msg {
@@ -242,8 +248,8 @@ impl Server {
     /// One of `servers`, with an empty store. The last of them may have to stand by.
     pub fn new(servers: impl IntoIterator<Item = NodeId>, config: &Config) -> Self {
         let mut core = Core::new(servers, Store::default(), config.settings());
-        if config.polls_for_leader() {
-            core = core.polling_for_leader();
+        if config.is_like_hashicorp() {
+            core = core.like_hashicorp();
         }
         let voters: Vec<NodeId> = core.members()[..config.voters()].to_vec();
         Self { core: core.beginning_with(voters) }

@@ -38,8 +38,8 @@ impl Config {
         self.profile == Some(Profile::Nacos)
     }
 
-    /// Whether its followers are those of HashiCorp's raft library.
-    pub(crate) fn polls_for_leader(&self) -> bool {
+    /// Whether its servers use HashiCorp's raft library.
+    pub(crate) fn is_like_hashicorp(&self) -> bool {
         self.profile == Some(Profile::Consul)
     }
 

@@ -35,6 +35,14 @@ fn etcd() -> ProfileInfo {
         .difference(
             "Keepalives are on time. etcd's client looks every 500 ms, so it renews a lease of 10 s every 3.5 s.",
         )
+        .difference(
+            "A lease is as short as you write it. etcd grants whole seconds, and at least one and a half election \
+             timeouts: 2 s by default.",
+        )
+        .difference(
+            "An instance turns to another server after `request_timeout`. etcd's client keeps its keepalives on one \
+             member until the connection breaks, so even a follower that hangs can end the leases of its clients.",
+        )
         .difference("A watch is a series of messages that may be lost, and not a stream over TCP.")
         .difference("Leases use a clock that can be set. etcd uses one that cannot.")
         .difference(

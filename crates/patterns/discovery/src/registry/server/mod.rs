@@ -126,7 +126,7 @@ impl Server {
         let hold = match config.registry {
             Kind::Raft => {
                 let core = Core::new(servers.iter().copied(), catalog, config.core());
-                Hold::Log(Box::new(if config.polls_for_leader() { core.polling_for_leader() } else { core }))
+                Hold::Log(Box::new(if config.is_like_hashicorp() { core.like_hashicorp() } else { core }))
             }
             Kind::Single | Kind::Peers => Hold::Local(catalog),
         };
