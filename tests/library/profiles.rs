@@ -80,6 +80,24 @@ fn hashicorps_election_waits_for_the_slower_survivor() {
     assert!(replaced_within(3_100) > 34, "{}", replaced_within(3_100));
 }
 
+/// `tests/profiles/compare.py` shows the same with the library.
+#[test]
+fn hashicorps_heartbeats_do_not_wait_for_the_disk() {
+    let stall = "fault = [{ at = '15s', for = '25s', stall = { role = 'leader' } }]";
+    let slow = "disk.sync = '6ms'\nfault = [{ at = '15s', slow = { who = 'all', disk = 100 } }]";
+    let new_leaders = |pattern, profile, faults| {
+        let file = format!("config.profile = '{profile}'\n{faults}");
+        counted("elections", pattern, 50_000, &file, 1) - counted("elections", pattern, 15_100, &file, 1)
+    };
+    assert_eq!(new_leaders("raft", "hashicorp", stall), 0);
+    assert_eq!(new_leaders("raft", "hashicorp", slow), 0);
+    assert_eq!(new_leaders("raft", "etcd", stall), 1);
+    // A registry writes nothing until a lease ends.
+    let stall = "fault = [{ at = '15s', for = '35s', stall = { role = 'leader' } }, { at = '15s', crash = 'i1' }]";
+    assert_eq!(new_leaders("registry", "consul", stall), 0);
+    assert_eq!(new_leaders("registry", "etcd", stall), 1);
+}
+
 /// The lease lasts 10 s and an election at least one more, so without that addition the first run would end after the expiry.
 #[test]
 fn a_new_leader_of_etcd_adds_an_election_timeout_to_each_lease() {
@@ -98,4 +116,44 @@ fn a_grpc_server_keeps_a_deadline_without_its_caller() {
         fault = [{ at = '500ms', partition = [['c1'], ['api']] }]";
     assert_eq!(counted("cancelled", "services", 950, file, 0), 0);
     assert_eq!(counted("cancelled", "services", 1_100, file, 0), 1);
+}
+
+#[test]
+fn grpc_rounds_the_share_of_ejected_instances_up() {
+    let file = "config.services.api = { instances = 15, time = '5ms' }\nworkload.pace.rate = '300/s'\n\
+        workload.clients = 1\nconfig.calls = { profile = 'grpc-go', balancer = 'round-robin', eject = {} }\n\
+        fault = [{ at = '1s', errors = { who = ['api-1', 'api-2'] } }]";
+    let failed = |duration: &str| {
+        let text = format!("title = 'T'\npattern = 'services'\nduration = '{duration}'\n{file}");
+        let scenario = scenario::load(patterns::ALL, "services", &text).unwrap_or_else(|error| panic!("{error}"));
+        scenario.run(&RunOptions { seed: Some(1), trace: false }).stats.failed
+    };
+    assert!(failed("11s") > 300);
+    assert_eq!(failed("11s"), failed("30s"), "both are ejected at the look after 10 s");
+}
+
+#[test]
+fn a_hedge_that_loses_opens_no_breaker() {
+    let file = "config.services.api = { instances = 2, workers = 1000, time = '100ms' }\n\
+        config.calls = { cancel = true, hedge = '20ms', breaker = 1 }";
+    assert!(counted("cancelled", "services", 5_000, file, 0) > 20);
+    assert_eq!(counted("held_back", "services", 5_000, file, 0), 0);
+}
+
+/// Of 16 calls one fails four times in a row. The real breaker dropped none of 8,000 calls.
+#[test]
+fn go_zeros_breaker_counts_calls_and_not_their_attempts() {
+    let file = "config.services.api = { instances = 3, time = '1ms', errors = '50%' }\nworkload.pace.rate = '200/s'\n\
+        config.calls = { profile = 'go-zero', retries = 3, retry_on = ['error'] }";
+    assert!(counted("retries", "services", 20_000, file, 0) > 3_000);
+    assert_eq!(counted("held_back", "services", 20_000, file, 0), 0);
+}
+
+/// The instance is down from 10 s to 36 s, and the caller connects again at 41 s.
+#[test]
+fn go_zeros_breaker_counts_calls_that_had_no_connection() {
+    let file = "config.services.api = { instances = 1, time = '1ms' }\nworkload.pace.rate = '50/s'\n\
+        config.calls.profile = 'go-zero'\nfault = [{ at = '10s', for = '26s', crash = 'api' }]";
+    let held_back = |milliseconds| counted("held_back", "services", milliseconds, file, 0);
+    assert!(held_back(55_000) > held_back(42_000) + 100);
 }

@@ -102,6 +102,12 @@ impl<T> Slab<T> {
         };
         self.places.iter().enumerate().filter_map(held).filter_map(|key| Some((key, self.get(key)?)))
     }
+
+    /// The same, to be changed.
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = (SlabKey, &mut T)> {
+        let places = self.places.iter_mut().zip(0..);
+        places.filter_map(|((number, value), place)| Some((SlabKey { number: *number, place }, value.as_mut()?)))
+    }
 }
 
 impl<T: fmt::Debug> fmt::Debug for Slab<T> {

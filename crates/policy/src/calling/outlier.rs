@@ -42,6 +42,8 @@ pub struct Ejection {
     pub most: Span,
     /// Which share of the instances may be left out at once.
     pub share: Share,
+    /// Whether that share is rounded up to whole instances, as in gRPC. Otherwise it is rounded down.
+    pub rounds_up: bool,
     /// Whether one may be left out although it is more than that share. gRPC says yes, and so did Envoy before 1.28:
     /// since then it leaves out none of fewer than ten instances, unless `always_eject_one_host` is set.
     pub always_one: bool,
@@ -62,6 +64,7 @@ impl Default for Ejection {
             first: Span::from_secs(30),
             most: Span::from_secs(300),
             share: Share::from_ppm(100_000),
+            rounds_up: false,
             always_one: true,
             panic: Share::from_ppm(500_000),
         }
@@ -245,7 +248,8 @@ impl Outliers {
 
     /// Leaves an instance out, unless too many are.
     fn eject(&mut self, now: LocalTime, instance: usize) {
-        let most = u64::from(self.present) * u64::from(self.rules.share.as_ppm()) / 1_000_000;
+        let millionths = u64::from(self.present) * u64::from(self.rules.share.as_ppm());
+        let most = if self.rules.rounds_up { millionths.div_ceil(1_000_000) } else { millionths / 1_000_000 };
         let Instance { absent, out, .. } = self.instances[instance];
         if absent || out.is_some() || u64::from(self.out) >= most.max(self.rules.always_one.into()) {
             return;
@@ -331,6 +335,8 @@ mod tests {
         };
         assert_eq!(fail_all(Ejection::default(), 5), 4, "one always may");
         assert_eq!(fail_all(Ejection::default(), 39), 36, "a tenth");
+        let rounded_up = Ejection { rounds_up: true, ..Ejection::default() };
+        assert_eq!((fail_all(rounded_up, 39), fail_all(rounded_up, 40)), (35, 36));
         let half = Ejection { share: Share::from_ppm(500_000), ..Ejection::default() };
         assert_eq!(fail_all(half, 10), 5);
         let more = Ejection { share: Share::from_ppm(600_000), ..Ejection::default() };

@@ -46,8 +46,8 @@ impl Choice {
         Self::Ring(Ring::new(POINTS))
     }
 
-    pub(super) fn is_pick_first(&self) -> bool {
-        matches!(self, Self::Connection { random: false, .. })
+    pub(super) fn keeps_a_connection(&self) -> bool {
+        matches!(self, Self::Connection { .. })
     }
 
     /// These instances are asked from now on.

@@ -73,6 +73,16 @@ struct Open {
     began: LocalTime,
     /// When its connection was opened, if that comes from a pool and has been used before.
     reused: Option<LocalTime>,
+    cancelled: Option<Cancelled>,
+}
+
+/// Why a caller has cancelled an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Cancelled {
+    /// The time ran out, here or further up.
+    TooLate,
+    /// A hedge has won, or another call for the same request has failed.
+    Needless,
 }
 
 /// All calls of a node.
@@ -89,6 +99,8 @@ pub struct Calls<T> {
     pub deeds: Vec<NodeEvent>,
     failures: Vec<(Attempt, Failure)>,
     pub(crate) mishaps: Vec<Mishap>,
+    /// The needless attempt whose cancellation an instance has confirmed in that step. It has ended, and has not failed.
+    pub(crate) needless: Option<Attempt>,
 }
 
 impl<T: Copy> Calls<T> {
@@ -103,6 +115,7 @@ impl<T: Copy> Calls<T> {
             deeds: Vec::new(),
             failures: Vec::new(),
             mishaps: Vec::new(),
+            needless: None,
         }
     }
 
@@ -119,6 +132,7 @@ impl<T: Copy> Calls<T> {
         self.deeds.clear();
         self.failures.clear();
         self.mishaps.clear();
+        self.needless = None;
         if let Some(Msg::Reply { attempt, .. }) = message {
             self.deeds.push(NodeEvent::Answered { attempt: *attempt });
         }
@@ -208,7 +222,7 @@ impl<T: Copy> Calls<T> {
         }
         let refused = if left.is_zero() {
             Some(Status::TimedOut)
-        } else if route.usable().is_empty() || !route.admits(now, ctx) {
+        } else if route.usable().is_empty() || !route.admits(now, call.made == 0, ctx) {
             ctx.count(HELD_BACK, 1);
             Some(Status::Refused)
         } else {
@@ -222,9 +236,11 @@ impl<T: Copy> Calls<T> {
             // For a caller that keeps connections, having none is a refused attempt, which it may retry.
             // Without a wait, all retries would meet the same in this very step.
             let has_no_connection = route.broken.is_some() && route.usable().is_empty();
-            if status == Status::Refused && has_no_connection && route.plan.backoff.is_some() {
+            if status == Status::Refused && has_no_connection {
                 call.made += 1;
-                return self.retry_or_finish(id, Failure::Refused, ctx);
+                if route.plan.backoff.is_some() {
+                    return self.retry_or_finish(id, Failure::Refused, ctx);
+                }
             }
             return self.finish(id, status, ctx);
         }
@@ -240,8 +256,8 @@ impl<T: Copy> Calls<T> {
             None => route.pick(now, call.need.asked.key, avoided, ctx),
         };
         let opened = reused.map(|reused| reused.opened);
-        let attempt =
-            self.attempts.add(Open { call: id, route: call.need.route, instance, began: now, reused: opened });
+        let open = Open { call: id, route: call.need.route, instance, began: now, reused: opened, cancelled: None };
+        let attempt = self.attempts.add(open);
         let nth = match (call.made, call.open) {
             (0, _) => Nth::First,
             (_, 0) => Nth::Retry,
@@ -298,12 +314,19 @@ impl<T: Copy> Calls<T> {
     /// An attempt has ended: its call ends with it, goes on with another, or waits for one that is under way.
     fn end(&mut self, attempt: Attempt, failure: Option<Failure>, ctx: &mut Context<Msg>) {
         // An answer that comes after the timeout, or twice, finds no attempt.
-        let Some(Open { call: id, route: at, instance, began, reused }) = self.attempts.take(attempt) else { return };
+        let Some(open) = self.attempts.take(attempt) else { return };
+        let Open { call: id, route: at, instance, began, reused, cancelled } = open;
+        // An instance confirms a cancellation with the status of an overload.
+        let cancelled = cancelled.filter(|_| failure == Some(Failure::Overloaded));
+        let is_needless = cancelled == Some(Cancelled::Needless);
         let now = ctx.steady();
         let route = &mut self.routes[at as usize];
         let status = failure.map_or(Status::Ok, Failure::status);
         let forgotten = status == Status::TimedOut && route.plan.has(Bug::TimeoutStaysOpen);
-        if !forgotten {
+        if is_needless {
+            self.needless = Some(attempt);
+            route.forget(now, instance, now.since(began));
+        } else if !forgotten {
             route.record(now, instance, now.since(began), status == Status::Ok);
         }
         self.deeds.push(NodeEvent::Ended { route: at, instance, attempt, status });
@@ -311,8 +334,8 @@ impl<T: Copy> Calls<T> {
             ctx.send(route.plan.to[instance as usize], Msg::Cancel { attempt });
         }
         let mut reconnects = false;
-        if let Some(failure) = failure {
-            self.failures.push((attempt, failure));
+        if let Some(failure) = failure.filter(|_| !is_needless) {
+            self.failures.push((attempt, if cancelled.is_some() { Failure::Timeout } else { failure }));
             reconnects = matches!(failure, Failure::Refused | Failure::Reset) && route.disconnected(now, instance);
         }
         if let Some(pool) = &mut route.pool {
@@ -382,21 +405,26 @@ impl<T: Copy> Calls<T> {
     }
 
     fn finish(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
-        let what_for = self.close(id, Some(status), ctx);
+        let why = if status == Status::Ok { Cancelled::Needless } else { Cancelled::TooLate };
+        let what_for = self.close(id, Some(status), why, ctx);
         self.ended.push_back((what_for, status));
     }
 
-    /// Takes a call off the list. Returns what it was for.
-    fn close(&mut self, id: SlabKey, status: Option<Status>, ctx: &mut Context<Msg>) -> T {
+    /// Takes a call off the list, and cancels its attempts. Returns what it was for. They are needless unless this call has failed.
+    fn close(&mut self, id: SlabKey, status: Option<Status>, why: Cancelled, ctx: &mut Context<Msg>) -> T {
         let call = self.calls.take(id).expect("a call ends once");
         self.deeds.push(NodeEvent::Closed { call: id, status });
         let route = &mut self.routes[call.need.route as usize];
         route.open -= 1;
+        if call.made > 0 {
+            route.record_call(ctx.steady(), why == Cancelled::Needless);
+        }
         if call.retried {
             route.end_retry();
         }
         if call.open > 0 && route.plan.cancel {
-            for (attempt, open) in self.attempts.iter().filter(|(_, open)| open.call == id) {
+            for (attempt, open) in self.attempts.iter_mut().filter(|(_, open)| open.call == id) {
+                open.cancelled = Some(why);
                 ctx.send(route.plan.to[open.instance as usize], Msg::Cancel { attempt });
             }
         }
@@ -474,9 +502,13 @@ impl<T: Copy> Calls<T> {
 
     /// What a call was for is gone: its answer is not needed any more.
     pub fn abandon(&mut self, is: impl Fn(T) -> bool, ctx: &mut Context<Msg>) {
+        self.abandon_as(Cancelled::TooLate, is, ctx);
+    }
+
+    pub(crate) fn abandon_as(&mut self, why: Cancelled, is: impl Fn(T) -> bool, ctx: &mut Context<Msg>) {
         let gone: Vec<SlabKey> = self.calls.iter().filter(|(_, call)| is(call.what_for)).map(|(id, _)| id).collect();
         for id in gone {
-            self.close(id, None, ctx);
+            self.close(id, None, why, ctx);
         }
     }
 }

@@ -85,6 +85,11 @@ impl Dropping {
         }
     }
 
+    /// Whether it lies outside the retries, and so sees whole calls and no single attempts.
+    fn judges_calls(&self) -> bool {
+        matches!(self, Self::GoZero(_))
+    }
+
     fn record(&mut self, now: LocalTime, ok: bool) {
         match self {
             Self::Google(throttle) => throttle.record(now, ok),
@@ -289,8 +294,9 @@ impl Route {
     }
 
     /// Whether a request may be made now.
-    pub(super) fn admits(&mut self, now: LocalTime, rng: &mut dyn Choices) -> bool {
-        if self.throttle.as_mut().is_some_and(|throttle| !throttle.admits(now, rng)) {
+    pub(super) fn admits(&mut self, now: LocalTime, is_first: bool, rng: &mut dyn Choices) -> bool {
+        let throttle = self.throttle.as_mut().filter(|throttle| is_first || !throttle.judges_calls());
+        if throttle.is_some_and(|throttle| !throttle.admits(now, rng)) {
             return false;
         }
         let lenient = |breaker: &Breaker| self.plan.has(Bug::HalfOpenLetsAll) && breaker.state() == State::HalfOpen;
@@ -362,7 +368,7 @@ impl Route {
             slow_start.thin(now, &mut candidates, rng);
         }
         // One request that avoids an instance must not take all later ones with it.
-        let choice = self.choice.as_mut().filter(|choice| other.is_none() || !choice.is_pick_first());
+        let choice = self.choice.as_mut().filter(|choice| other.is_none() || !choice.keeps_a_connection());
         let chosen = choice.and_then(|choice| choice.pick(now, key, &candidates, rng));
         match chosen.filter(|chosen| other != Some(*chosen)) {
             Some(chosen) => self.balancer.pick(now, &[chosen], rng) as u32,
@@ -377,11 +383,31 @@ impl Route {
         if let Some(breaker) = &mut self.breaker {
             breaker.record_timed(now, took, ok);
         }
-        if let Some(throttle) = &mut self.throttle {
+        if let Some(throttle) = self.throttle.as_mut().filter(|throttle| !throttle.judges_calls()) {
             throttle.record(now, ok);
         }
         if let Some((outliers, _)) = &mut self.outliers {
             outliers.record(now, instance as usize, ok);
+        }
+    }
+
+    /// A call has ended that made at least one attempt.
+    #[inline]
+    pub(super) fn record_call(&mut self, now: LocalTime, ok: bool) {
+        if let Some(throttle) = self.throttle.as_mut().filter(|throttle| throttle.judges_calls()) {
+            throttle.record(now, ok);
+        }
+    }
+
+    /// An attempt that was no longer needed has ended, which says nothing against the instance.
+    pub(super) fn forget(&mut self, now: LocalTime, instance: u32, took: Span) {
+        self.balancer.ended(now, instance as usize, took, true);
+        if let Some(breaker) = &mut self.breaker {
+            breaker.forget();
+        }
+        // A throttle takes each request that was not accepted for a failure.
+        if let Some(throttle) = self.throttle.as_mut().filter(|throttle| !throttle.judges_calls()) {
+            throttle.record(now, true);
         }
     }
 }

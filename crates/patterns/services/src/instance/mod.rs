@@ -26,7 +26,7 @@ mod version;
 mod work;
 
 use super::bugs::Bug;
-use super::calls::{Calls, Need, Split};
+use super::calls::{Calls, Cancelled, Need, Split};
 use super::context::Aside;
 use super::events::NodeEvent;
 use super::fixed::Fixed;
@@ -315,7 +315,8 @@ impl Instance {
         }
         // Its other calls are of no use now, and would go on retrying.
         if job.open > 0 {
-            self.calls.abandon(|purpose| purpose.job == id, ctx);
+            let why = if status == Status::Failed { Cancelled::Needless } else { Cancelled::TooLate };
+            self.calls.abandon_as(why, |purpose| purpose.job == id, ctx);
         }
         let here = self.here() + 1;
         // What the instance has begun by itself was never admitted.

@@ -24,8 +24,6 @@ struct OpenCall {
     route: u32,
     is_optional: bool,
     last_failure: Option<Failure>,
-    /// How many of its attempts have not ended.
-    open: u32,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -36,19 +34,6 @@ struct OpenAttempt {
     /// When the instance got the request, and when it answered.
     arrived: Option<Time>,
     answered: Option<Time>,
-    need: Need,
-}
-
-/// Whether the call of an attempt still needs its answer.
-#[derive(Clone, Copy, Default, PartialEq)]
-enum Need {
-    #[default]
-    Waits,
-    /// It was cancelled because the time ran out, here or further up.
-    GaveUp,
-    /// It was cancelled because a hedge has won, or another call has failed.
-    Needless,
-    Ended,
 }
 
 /// An entry of a list that grows as needed.
@@ -70,12 +55,6 @@ impl Caller {
     /// An attempt, unless a later one has taken its place.
     fn attempt(&mut self, attempt: Attempt) -> Option<&mut OpenAttempt> {
         self.attempts.get_mut(attempt.place as usize).filter(|open| open.number == attempt.number)
-    }
-
-    /// A call has ended, and cancels the attempts that it still has open.
-    fn cancel(&mut self, call: u32, need: Need) {
-        let attempts = self.attempts.iter_mut().filter(|open| open.call == call && open.need == Need::Waits);
-        attempts.for_each(|open| open.need = need);
     }
 
     /// One of its requests has reached an instance.
@@ -179,14 +158,12 @@ impl Observer {
             }
         }
         let mut is_optional = false;
-        let mut has_failed = false;
         for event in &calls.deeds {
             let caller = &mut self.callers[node.index()];
             match *event {
                 NodeEvent::Needs { optional, .. } => is_optional = optional,
-                NodeEvent::Left { status, .. } => has_failed = status == Status::Failed,
                 NodeEvent::Called { route, call } => {
-                    let open = OpenCall { began: now, route, is_optional, ..Default::default() };
+                    let open = OpenCall { began: now, route, is_optional, last_failure: None };
                     match call {
                         Some(call) => *entry(&mut caller.calls, call.place) = open,
                         None => {
@@ -205,7 +182,6 @@ impl Observer {
                     let open =
                         OpenAttempt { number: attempt.number, call: call.place, sent: now, ..Default::default() };
                     *entry(&mut caller.attempts, attempt.place) = open;
-                    entry(&mut caller.calls, call.place).open += 1;
                     let to = target(route, instance);
                     let retries = u64::from(context.0.attempt == Nth::Retry);
                     let numbers = &mut self.services[callee(route)].now;
@@ -217,35 +193,22 @@ impl Observer {
                     numbers.requests += 1;
                     numbers.retries += retries;
                 }
-                NodeEvent::Ended { route, instance, attempt, status } => {
+                NodeEvent::Ended { route, instance, attempt, status } if calls.needless != Some(attempt) => {
                     let failure = if status == Status::Ok { None } else { failures.next() };
                     let open = *entry(&mut caller.attempts, attempt.place);
-                    entry(&mut caller.attempts, attempt.place).need = Need::Ended;
-                    if open.need == Need::Waits {
-                        let call = entry(&mut caller.calls, open.call);
+                    let call = entry(&mut caller.calls, open.call);
+                    // Its call may have ended, and a later one may have taken the place.
+                    if call.began <= open.sent {
                         call.last_failure = failure;
-                        call.open = call.open.saturating_sub(1);
                     }
-                    // An instance confirms a cancellation with the status of an overload.
-                    let failure = match (failure, open.need) {
-                        (Some(Failure::Overloaded), Need::GaveUp) => Some(Failure::Timeout),
-                        (Some(Failure::Overloaded), Need::Needless) => continue,
-                        _ => failure,
-                    };
                     self.attempt_ended(world, target(route, instance), callee(route), open, failure);
                     if failure.is_some() {
                         self.between(from, callee(route)).failed_requests += 1;
                     }
                 }
-                NodeEvent::Closed { call, status } => {
+                NodeEvent::Closed { call, status: Some(status) } => {
                     let open = *entry(&mut caller.calls, call.place);
-                    if open.open > 0 && calls.routes[open.route as usize].plan.cancel {
-                        let is_needless = status.map_or(has_failed, |status| status == Status::Ok);
-                        caller.cancel(call.place, if is_needless { Need::Needless } else { Need::GaveUp });
-                    }
-                    if let Some(status) = status {
-                        self.call_ended(from, callee(open.route), open, status, now);
-                    }
+                    self.call_ended(from, callee(open.route), open, status, now);
                 }
                 _ => {}
             }

@@ -1,7 +1,7 @@
 //! A caller keeps deadlines, retry budgets and circuit breakers, and does not confuse its requests.
 
 use super::Step;
-use crate::calls::Route;
+use crate::calls::{Calls, Route};
 use crate::events::NodeEvent;
 use crate::message::{Attempt, Msg, Status};
 use faultlab_check::Property;
@@ -48,7 +48,11 @@ const RETRY: u64 = 1_000_000;
 pub(super) struct Caller(Vec<Traffic>);
 
 impl Caller {
-    pub(super) fn check(&mut self, routes: &[Route], events: &[NodeEvent], step: &mut Step) {
+    pub(super) fn check<T>(&mut self, calls: &Calls<T>, step: &mut Step) {
+        self.check_events(&calls.routes, &calls.deeds, calls.needless, step);
+    }
+
+    fn check_events(&mut self, routes: &[Route], events: &[NodeEvent], needless: Option<Attempt>, step: &mut Step) {
         if self.0.len() < routes.len() {
             self.0.extend(routes[self.0.len()..].iter().map(|route| Traffic::new(route, step.now)));
         }
@@ -60,7 +64,7 @@ impl Caller {
             else {
                 continue;
             };
-            self.0[route as usize].follow(event, &routes[route as usize], step);
+            self.0[route as usize].follow(event, &routes[route as usize], needless, step);
         }
         // Several attempts may begin and end in one step, so the counts are compared after all of them.
         for event in events {
@@ -106,7 +110,7 @@ impl Traffic {
         Self { open: vec![0; route.plan.to.len()], covered, counted_until: now, ..Self::default() }
     }
 
-    fn follow(&mut self, event: &NodeEvent, route: &Route, step: &mut Step) {
+    fn follow(&mut self, event: &NodeEvent, route: &Route, needless: Option<Attempt>, step: &mut Step) {
         match *event {
             NodeEvent::Called { .. } => self.earn(route, step.now, true),
             // A retry is paid for when the caller decides on it: after their backoffs, several may be sent at once.
@@ -126,6 +130,10 @@ impl Traffic {
                     step.violated(&DEADLINE, format!("waits {left} for an answer that is needed within {needed}"));
                 }
                 self.check_breaker(route, step);
+            }
+            NodeEvent::Ended { instance, attempt, .. } if needless == Some(attempt) => {
+                self.open[instance as usize] -= 1;
+                self.trying = false;
             }
             NodeEvent::Ended { instance, attempt, status, .. } => {
                 self.open[instance as usize] -= 1;

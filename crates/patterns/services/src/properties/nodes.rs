@@ -80,14 +80,14 @@ impl Nodes {
         if let Some(instance) = world.actor::<Instance>(node) {
             seen.requests.check(instance, &self.services[self.service_of[node.index()]], step);
             if !instance.calls.routes.is_empty() {
-                seen.caller.check(&instance.calls.routes, &instance.calls.deeds, step);
+                seen.caller.check(&instance.calls, step);
             }
             self.piles.step(world, node, instance, matches!(step.received(), Some((_, Msg::Request { .. }))));
             if let Some(backlog) = instance.backlog() {
                 self.tally.step(world, node, backlog);
             }
         } else if let Some(client) = world.actor::<Client>(node) {
-            seen.caller.check(&client.calls.routes, &client.calls.deeds, step);
+            seen.caller.check(&client.calls, step);
             self.users.check(client, step);
         } else {
             self.check_automation(step);
@@ -117,7 +117,7 @@ impl Nodes {
             release.check(controller, step);
             self.healing.step(world, step.findings);
             autoscaler.check(controller, step);
-            seen.caller.check(&controller.calls.routes, &controller.calls.deeds, step);
+            seen.caller.check(&controller.calls, step);
         }
     }
 }

@@ -1,6 +1,7 @@
 //! How a node calls others: a route for each service and each set of settings.
 
 use super::super::calls::{self, Broken, Choice, Dropping, Pool, Route, SlowStart};
+use super::super::config::CallProfile;
 use super::super::config::calls::{Balancing, Call, CallSettings, Throttling};
 use super::super::context::{Propagation, Target};
 use super::super::fixed::Fixed;
@@ -183,7 +184,11 @@ impl<'t, 'c> Ways<'t, 'c> {
         route.slow_start = settings.slow_start.map(SlowStart::new);
         route.broken = settings.reconnect.map(|backoff| Broken::new(backoff.0.policy()));
         route.pool = settings.pool.map(|pool| Box::new(Pool::new(pool.0, table.idle_timeout)));
-        let outliers = settings.eject.as_ref().map(|eject| Outliers::new(places, eject.0.policy()));
+        let outliers = settings.eject.as_ref().map(|eject| {
+            let mut rules = eject.0.policy();
+            rules.rounds_up = settings.profile == Some(CallProfile::GrpcGo);
+            Outliers::new(places, rules)
+        });
         let zones = (settings.own_zone == Some(true) && zones > 1).then(|| Zones::new(self.zone, &in_zones));
         let mut weights = table.weights.clone();
         weights.resize(places, 1);

@@ -63,6 +63,10 @@ fn go_zero() -> ProfileInfo {
             "Timeouts, refusals, overload and internal errors count against the breaker.",
             "zrpc/internal/codes/accept.go",
         )
+        .rule(
+            "The breaker lies outside gRPC's retries. It is asked once for a call, and counts only its final result.",
+            "zrpc/internal/clientinterceptors/breakerinterceptor.go",
+        )
         .difference("Every `error` counts against the breaker. go-zero accepts codes such as UNKNOWN and NOT_FOUND.")
         .difference("There is one breaker for each service. go-zero has one for each method.");
     with_grpc(info)
@@ -75,7 +79,7 @@ fn grpc_go() -> ProfileInfo {
         .value("balancer", "balancer/pickfirst/pickfirst.go", "pick_first")
         .unset("eject", OUTLIERS, "only with an outlier detection policy")
         .rule("A caller stays with its instance until the connection fails.", "balancer/pickfirst/pickfirst.go")
-        .difference("The share of ejected instances is rounded down, to at least one. grpc-go rounds up, so for 2 of 15 write `most = \"14%\"`.")
+        .rule("The share of ejected instances is rounded up: 10 % of 15 are two.", OUTLIERS)
         .difference("Retry throttling and a server's pushback are not modelled. `budget` comes close to the first.");
     with_ejection(info, CallProfile::GrpcGo, OUTLIERS)
 }

@@ -19,7 +19,7 @@ pub(super) fn all() -> Vec<ProfileInfo> {
         server("go-zero", ServiceProfile::GoZero)
             .title("go-zero's servers")
             .read("zeromicro/go-zero", GO_ZERO)
-            .value("queue", "rest/config.go", "MaxConns")
+            .value("queue", "rest/config.go", "MaxConns of REST servers; an RPC server has no such limit")
             .value("shed", "rest/config.go", "CpuThreshold, 90 %")
             .assumed("blocking", GOROUTINES)
             .rule("The shedder stops a second after the CPU was last overloaded.", SHEDDER)
