@@ -2,8 +2,8 @@
 //! the command ends.
 
 use super::{
-    by_remark, first_blame, found, head, mark, percent, purpose, quantile, reason, remark, services, throughput,
-    unpromised, unpromised_line, uptime, verdict,
+    by_remark, first_blame, found, head, mark, percent, profiles, purpose, quantile, reason, remark, services,
+    throughput, unpromised, unpromised_line, uptime, verdict,
 };
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
@@ -33,7 +33,7 @@ pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
     ];
     out.extend(facts.iter().map(|(name, text)| fact(name, text)));
     out.extend(report.stats.remarks().iter().map(|remark| fact(remark.about, &wrapped(&remark.text, FACT))));
-    out + &fact("Faults", &indented(faults(report)))
+    out + &fact("Faults", &indented(faults(report))) + &fact("Profile", &indented(profiles::in_words(scenario)))
 }
 
 /// The verdict with its reason.

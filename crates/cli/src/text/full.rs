@@ -41,6 +41,10 @@ pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, 
     for remark in report.stats.remarks() {
         let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, remark.about), wrapped(&remark.text, "  "));
     }
+    match super::profiles::in_words(scenario) {
+        text if text.is_empty() => {}
+        text => out += &format!("{}\n  {}\n\n", styled(BOLD, "Profile"), wrapped(&text, "  ")),
+    }
     let _ = writeln!(out, "{} {}", styled(BOLD, "Digest"), report.digest);
     let _ = writeln!(out, "{} {}", styled(BOLD, "Replay"), replay(path, options));
     out

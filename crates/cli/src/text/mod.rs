@@ -8,6 +8,7 @@ mod brief;
 pub(super) mod columns;
 mod full;
 mod json;
+mod profiles;
 mod services;
 mod setting;
 mod table;

@@ -27,6 +27,10 @@ fn etcd() -> ProfileInfo {
         .assumed("request_timeout", "its keepalive timeout")
         .difference("The first server decides, and no other takes over. etcd elects a leader.")
         .difference(
+            "A lost event or a restarted server is noticed only at the next ping. etcd's watch is a stream over TCP, \
+             which retransmits, and resumes at once if its connection is reset. So short faults delay it far less.",
+        )
+        .difference(
             "`file`, `validate` and `keep_last_good` are on. etcd stores any bytes, and its client keeps no file, \
              so your application must do all three.",
         )

@@ -24,6 +24,11 @@ fn client_go() -> ProfileInfo {
         .difference(
             "After many failures a real operator rests much longer. For that write longest_backoff = \"1000s\".",
         )
+        .difference(
+            "A leader whose lease ran out during a pause stops when it wakes. client-go counts RenewDeadline from its \
+             next try to renew, so it works for another 10 s beside the new leader. The bug `keeps-leading` comes close.",
+        )
+        .difference("An operator that loses the lease stands by. client-go's Run returns, and most operators exit.")
         .difference("Watches have short timeouts and frequent bookmarks.")
         .difference("The store is one server. In Kubernetes it is an etcd cluster.")
 }
