@@ -20,8 +20,17 @@ impl Locale {
     /// # Errors
     /// If the variable names another language.
     pub fn chosen(option: Option<Self>) -> Result<Self, String> {
+        Self::chosen_or(option, Self::default())
+    }
+
+    /// The same, where a language that was `remembered` counts if neither says anything.
+    ///
+    /// # Errors
+    /// If the variable names another language.
+    pub fn chosen_or(option: Option<Self>, remembered: Self) -> Result<Self, String> {
         #[allow(clippy::disallowed_methods, reason = "the language of a text decides nothing")]
         let variable = std::env::var("FAULTLAB_LANG").unwrap_or_default();
+        let option = option.or(variable.is_empty().then_some(remembered));
         option.map_or_else(|| variable.parse().map_err(|cure| format!("FAULTLAB_LANG is `{variable}`: {cure}")), Ok)
     }
 }
@@ -61,18 +70,28 @@ impl Entry {
 
 /// Translations by their English. The default has none, so everything stays in English.
 #[derive(Clone, Debug, Default)]
-pub struct Dictionary(BTreeMap<String, String>);
+pub struct Dictionary {
+    texts: BTreeMap<String, String>,
+    /// The entries that have values, with their translations.
+    forms: Vec<(String, String)>,
+}
+
+/// Contexts of the site whose entries the command needs too.
+const SHARED: [&str; 3] = ["", "lab", "grades"];
 
 impl Dictionary {
-    /// Reads the texts of gettext files. An entry that is empty, fuzzy or has a context is left out.
+    /// Reads the texts of gettext files. An entry that is empty, fuzzy or only for the site is left out.
     pub fn read<'a>(files: impl IntoIterator<Item = &'a str>) -> Self {
-        let entries = files.into_iter().flat_map(Entry::all).filter(|entry| entry.context.is_empty());
-        Self(entries.map(|entry| (key(&entry.english), without_markup(&entry.translation))).collect())
+        let entries = files.into_iter().flat_map(Entry::all).filter(|entry| SHARED.contains(&&*entry.context));
+        let (forms, texts): (Vec<_>, Vec<_>) = entries.partition(|entry| entry.english.contains("{0}"));
+        let text = |entry: Entry| (key(&entry.english), without_markup(&entry.translation));
+        let form = |entry: Entry| (without_markup(&entry.english), without_markup(&entry.translation));
+        Self { texts: texts.into_iter().map(text).collect(), forms: forms.into_iter().map(form).collect() }
     }
 
     /// The translation of one paragraph.
     pub(crate) fn get(&self, english: &str) -> Option<&str> {
-        self.0.get(&key(english)).map(String::as_str)
+        self.texts.get(&key(english)).map(String::as_str)
     }
 
     /// A text with each of its paragraphs translated. One without a translation stays as it is.
@@ -83,15 +102,70 @@ impl Dictionary {
 
     /// A translated sentence, with these parts in the places of `{1}`, `{2}` and so on.
     pub fn fill(&self, text: &str, parts: &[&str]) -> String {
-        let fill = |piece: &str| {
-            let (number, rest) = piece.split_once('}')?;
-            Some(format!("{}{rest}", parts.get(number.parse::<usize>().ok()?.checked_sub(1)?)?))
-        };
-        let sentence = self.tr(text);
-        let mut pieces = sentence.split('{');
-        let first = pieces.next().unwrap_or_default().to_owned();
-        pieces.fold(first, |out, piece| out + &fill(piece).unwrap_or_else(|| format!("{{{piece}")))
+        filled(&self.tr(text), |number| parts.get(number.checked_sub(1)?).copied())
     }
+
+    /// Whether it has no translations.
+    pub fn is_empty(&self) -> bool {
+        self.texts.is_empty()
+    }
+
+    /// Translates a text that a program has put together from sentences and values, by the forms with `{0}` that the site uses for the
+    /// same. A sentence without a translation stays as it is.
+    pub fn recognised(&self, text: &str) -> String {
+        if self.is_empty() {
+            return text.to_owned();
+        }
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let sentences: Vec<&str> = text.split_inclusive(". ").collect();
+        let (mut out, mut done) = (String::new(), 0);
+        while done < sentences.len() {
+            // An entry may have several sentences, and the longest counts.
+            let found = |end: usize| Some((end, self.entry_or_form(sentences[done..end].concat().trim_end())?));
+            let found = (done + 1..=sentences.len()).rev().find_map(found);
+            let (end, translation) = found.unwrap_or_else(|| (done + 1, sentences[done].to_owned()));
+            out += &translation;
+            done = end;
+        }
+        out
+    }
+
+    /// Of several forms, that one counts which leaves the least of the text to its values.
+    fn entry_or_form(&self, text: &str) -> Option<String> {
+        if let Some(translation) = self.get(text) {
+            return Some(translation.to_owned());
+        }
+        let fitting = self.forms.iter().filter_map(|(form, translation)| Some((values_in(form, text)?, translation)));
+        let within_sentences = fitting.filter(|(values, _)| values.iter().all(|it| *it != text && !it.contains(". ")));
+        let (values, translation) = within_sentences.min_by_key(|(values, _)| values.concat().len())?;
+        let values: Vec<String> = values.into_iter().map(|value| self.recognised(value)).collect();
+        Some(filled(translation, |number| values.get(number).map(String::as_str)))
+    }
+}
+
+/// A form with a value in the place of each number in braces.
+fn filled<'a>(form: &str, value: impl Fn(usize) -> Option<&'a str>) -> String {
+    let fill = |piece: &str| {
+        let (number, rest) = piece.split_once('}')?;
+        Some(format!("{}{rest}", value(number.parse().ok()?)?))
+    };
+    let mut pieces = form.split('{');
+    let first = pieces.next().unwrap_or_default().to_owned();
+    pieces.fold(first, |out, piece| out + &fill(piece).unwrap_or_else(|| format!("{{{piece}")))
+}
+
+/// What a text has where its form has `{0}`, `{1}` and so on, in this order.
+fn values_in<'a>(form: &str, text: &'a str) -> Option<Vec<&'a str>> {
+    let (first, mut form) = form.split_once("{0}")?;
+    let mut rest = text.strip_prefix(first)?;
+    let mut values = Vec::new();
+    while let Some((words, later)) = form.split_once(&format!("{{{}}}", values.len() + 1)) {
+        let (value, after) = rest.split_once(words)?;
+        values.push(value);
+        (form, rest) = (later, after);
+    }
+    values.push(rest.strip_suffix(form)?);
+    Some(values)
 }
 
 /// The string after a keyword. Editors may continue it on further lines.
@@ -132,6 +206,13 @@ msgstr ""
 msgid "Old"
 msgstr "旧"
 
+msgid "{0} gets {1}"
+msgstr "{0} 得到 {1}"
+
+msgctxt "lab"
+msgid "{0} gets {1} votes."
+msgstr "{0} 得到 {1} 票。"
+
 msgid "{1} of {2} right."
 msgstr "{2} 题中答对 {1} 题。"
 "#;
@@ -144,5 +225,15 @@ msgstr "{2} 题中答对 {1} 题。"
             "它会打开，参见重试。\n\nOld"
         );
         assert_eq!(dictionary.fill("{1} of {2} right.", &["{2}", "3"]), "3 题中答对 {2} 题。");
+    }
+
+    #[test]
+    fn sentences_are_translated_one_by_one_by_the_form_that_fits_best() {
+        let text = "n1 gets 3 votes. It opens, see retries. No entry. n2 gets [1, 2]";
+        assert_eq!(
+            Dictionary::read([FILE]).recognised(text),
+            "n1 得到 3 票。它会打开，参见重试。No entry. n2 得到 [1, 2]"
+        );
+        assert_eq!(Dictionary::default().recognised(text), text);
     }
 }
