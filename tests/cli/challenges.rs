@@ -112,11 +112,20 @@ fn each_way_around_the_problem_is_refused_in_its_own_words() {
 }
 
 #[test]
-fn the_seeds_follow_from_the_settings_and_not_from_the_seed_or_the_title() {
+fn no_edit_changes_the_seeds() {
     let challenge = read(FIRST);
     let seed = |set: &[&str]| grade(&challenge, &set.iter().map(ToString::to_string).collect::<Vec<_>>()).seed;
     assert_eq!(seed(&[]), seed(&["seed=4", "title=Mine"]));
-    assert_ne!(seed(&[]), seed(&["config.calls.timeout=4s"]));
+    assert_eq!(seed(&[]), seed(&["config.calls.timeout=4s"]));
+}
+
+#[test]
+fn an_answer_from_before_a_variant_was_added_is_graded_with_it() {
+    let challenge = read("careful-canary");
+    let set = [challenge.solution.clone(), vec!["variants.'a release that is bad at once'=".to_owned()]].concat();
+    assert!(!answer(&challenge, &set).contains("bad at once"));
+    let grade = grade(&challenge, &set);
+    assert!(grade.solved && grade.goals.iter().any(|outcome| outcome.goal.situation.contains("bad at once")));
 }
 
 #[test]

@@ -3,14 +3,16 @@
 use super::rules::{self, Change};
 use super::{Budget, Challenge, Goal, Situation};
 use crate::changes;
-use faultlab_core::engine::digest::Digest;
 use faultlab_core::sim::End;
 use faultlab_scenario::{Catalogue, Problem, RunOptions, RunReport, ScenarioError, Status};
 use serde::Serialize;
 use toml::{Table, Value};
 
 /// With how many seeds each situation must pass.
-pub const SEEDS: u64 = 5;
+pub const SEEDS: u64 = 10;
+
+/// All answers meet the same seeds, so an edit cannot roll the dice again. They are far from those that scenario files use.
+const FIRST_SEED: u64 = 100_000;
 
 /// What became of an answer that keeps the rules.
 #[derive(Debug, Serialize)]
@@ -65,6 +67,7 @@ impl Challenge {
         text: &str,
         before_run: &mut dyn FnMut(u64),
     ) -> Result<Grade, ScenarioError> {
+        let text = &self.with_added_variants(text);
         let refused = |problems| ScenarioError::new(file, text, problems);
         let situations = self.situations(patterns, file, text);
         let start: Table = toml::from_str(&self.start()).unwrap_or_default();
@@ -87,7 +90,7 @@ impl Challenge {
 
         let headline = format!("Solved: all goals are met with {SEEDS} unseen seeds.");
         let mut grade = Grade { solved: true, headline, cost, seed: None, goals: Vec::new() };
-        for (passed, seed) in seeds(&changes).enumerate() {
+        for (passed, seed) in (FIRST_SEED..FIRST_SEED + SEEDS).enumerate() {
             grade.seed = Some(seed);
             grade.goals.clear();
             for situation in &situations {
@@ -103,6 +106,18 @@ impl Challenge {
             }
         }
         Ok(grade)
+    }
+
+    /// An answer that was begun before the challenge got further variants is graded with them too.
+    fn with_added_variants(&self, text: &str) -> String {
+        let [start, answer] = [&self.start(), text].map(|text| toml::from_str::<Table>(text).unwrap_or_default());
+        let variant = |file: &Table, name: &String| file.get("variants")?.get(name).cloned();
+        let missing = self.added_variants.iter().filter(|name| variant(&answer, name).is_none());
+        let missing: Table = missing.filter_map(|name| Some((name.clone(), variant(&start, name)?))).collect();
+        match missing.is_empty() {
+            true => text.to_owned(),
+            false => format!("{text}\n{}", Table::from_iter([("variants".to_owned(), missing.into())])),
+        }
     }
 
     /// The goals of the story in one run, and whatever else keeps the run from passing.
@@ -144,20 +159,6 @@ fn failure(missed: usize, passed: usize, seed: u64) -> String {
     let goals = if missed == 1 { "one goal is".to_owned() } else { format!("{missed} goals are") };
     let luck = if passed > 0 { " An earlier seed passed, so the settings need more margin." } else { "" };
     format!("Not solved: {goals} missed with seed {seed}.{luck}")
-}
-
-/// The seeds follow from the settings. So a grade can be repeated, but each new answer meets seeds that it was not tuned on.
-fn seeds(changes: &[Change]) -> impl Iterator<Item = u64> {
-    let mut digest = Digest::default();
-    for change in changes {
-        let value = change.after.as_ref().map(Value::to_string).unwrap_or_default();
-        for byte in format!("{}={value}\n", change.path.join(".")).bytes() {
-            digest.word(byte.into());
-        }
-    }
-    // Seeds of six digits are easy to type, and far from those that scenario files use.
-    let first = 100_000 + (digest.value() % 800_000) as u64;
-    first..first + SEEDS
 }
 
 impl Budget {

@@ -43,6 +43,9 @@ pub struct Challenge {
     /// The name of the scenario itself, beside those of its variants.
     #[serde(default)]
     situation: String,
+    /// The variants that answers from an earlier version of the challenge lack.
+    #[serde(default)]
+    added_variants: Vec<String>,
     /// The keys that an answer may change, with all that is below them, and what they mean.
     settings: Table,
     /// What the bounds and the important properties mean in the story.

@@ -13,7 +13,6 @@ const HARMLESS: [&str; 3] = ["title", "about", "seed"];
 pub(super) struct Change {
     pub(super) path: Vec<String>,
     before: Option<Value>,
-    pub(super) after: Option<Value>,
 }
 
 /// All that an answer has changed, in the order of the keys.
@@ -40,7 +39,7 @@ fn compare(path: &[String], before: Option<&Value>, after: Option<&Value>, found
             }
         }
         // A whole table counts as one change, even if all its keys are allowed: its presence can switch a mechanism on or off.
-        _ => found.push(Change { path: path.to_vec(), before: before.cloned(), after: after.cloned() }),
+        _ => found.push(Change { path: path.to_vec(), before: before.cloned() }),
     }
 }
 

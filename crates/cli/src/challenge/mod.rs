@@ -1,6 +1,6 @@
 //! `faultlab challenge`: change the settings of a scenario until it passes.
 //!
-//! The reader's answer is the file `NAME.toml` in the present folder. Nothing else is stored.
+//! The reader's answer is the file `NAME.toml` in the present folder. Nothing else is stored: its first line remembers `--lang`.
 
 mod screens;
 
@@ -8,6 +8,7 @@ use super::output::{self, Failure};
 use super::{Exit, catalogue, files};
 use faultlab_api::challenge::{Challenge, Grade};
 use faultlab_api::json;
+use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{MOST_BYTES, ScenarioError, help_for};
 use std::fs::{self, File};
 use std::io::Read;
@@ -24,7 +25,13 @@ use std::path::{Path, PathBuf};
 pub(super) struct Arguments {
     #[command(subcommand)]
     action: Option<Action>,
+    /// The language of the texts: `en` or `zh-CN`; `start` notes it in the scenario [default: the variable FAULTLAB_LANG, or `en`]
+    #[arg(long, global = true, value_name = "LANG")]
+    lang: Option<Locale>,
 }
+
+/// The first line of an answer that was started in Chinese.
+const IN_CHINESE: &str = "# --lang zh-CN\n";
 
 #[derive(clap::Subcommand)]
 enum Action {
@@ -65,15 +72,33 @@ struct Entry {
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
     let all = all()?;
+    let words = &dictionary(arguments.lang, &all)?;
     let text = match arguments.action.as_ref().unwrap_or(&Action::List) {
-        Action::List => screens::list(&all),
-        Action::Start { name } => start(&choose(all, Some(name))?)?,
-        Action::Check { name, json } => return check(&choose(all, name.as_deref())?, *json),
-        Action::Hint { name, solution: true, .. } => screens::solution(&choose(all, name.as_deref())?),
-        Action::Hint { name, number, .. } => screens::hints(&choose(all, name.as_deref())?, usize::from(*number)),
+        Action::List => screens::list(&all, words),
+        Action::Start { name } => start(&choose(all, Some(name))?, words)?,
+        Action::Check { name, json } => return check(&choose(all, name.as_deref())?, *json, words),
+        Action::Hint { name, solution: true, .. } => screens::solution(&choose(all, name.as_deref())?, words),
+        Action::Hint { name, number, .. } => {
+            screens::hints(&choose(all, name.as_deref())?, usize::from(*number), words)
+        }
     };
     output::result(&text)?;
     Ok(Exit::Passed)
+}
+
+/// Translates into the language that is asked for, or else into that of the answer that was edited last.
+fn dictionary(asked: Option<Locale>, all: &[Entry]) -> super::Result<Dictionary> {
+    let mut first_line = [0; IN_CHINESE.len()];
+    let last = all.iter().max_by_key(|entry| entry.edited());
+    let is_read =
+        last.is_some_and(|entry| File::open(&entry.file).and_then(|mut file| file.read_exact(&mut first_line)).is_ok());
+    let remembered = if is_read && first_line == IN_CHINESE.as_bytes() { Locale::Chinese } else { Locale::English };
+    match Locale::chosen_or(asked, remembered)
+        .map_err(|why| Failure::input(why, "unset the variable, or pass --lang"))?
+    {
+        Locale::Chinese => Ok(Dictionary::read(catalogue::chinese())),
+        _ => Ok(Dictionary::default()),
+    }
 }
 
 /// The challenges of the book, the easy ones first.
@@ -94,10 +119,9 @@ fn all() -> super::Result<Vec<Entry>> {
 /// The challenge of this name or file; without one, the one whose answer was edited last.
 fn choose(all: Vec<Entry>, asked: Option<&str>) -> super::Result<Entry> {
     let Some(asked) = asked else {
-        let edited = |entry: Entry| Some((fs::metadata(&entry.file).ok()?.modified().ok()?, entry));
-        let last = all.into_iter().filter_map(edited).max_by_key(|(time, _)| *time);
+        let last = all.into_iter().filter(|entry| entry.edited().is_some()).max_by_key(Entry::edited);
         let help = "`faultlab challenge` lists them, and `faultlab challenge start NAME` begins one";
-        return last.map(|(_, entry)| entry).ok_or_else(|| Failure::input("no challenge is started here", help));
+        return last.ok_or_else(|| Failure::input("no challenge is started here", help));
     };
     let path = Path::new(asked);
     let is_file = path.extension().is_some_and(|extension| extension == "toml");
@@ -109,25 +133,30 @@ fn choose(all: Vec<Entry>, asked: Option<&str>) -> super::Result<Entry> {
 }
 
 /// An answer that is there already stays as it is.
-fn start(entry: &Entry) -> super::Result<String> {
+fn start(entry: &Entry, words: &Dictionary) -> super::Result<String> {
     let brief = entry.challenge.brief(catalogue::all()).map_err(mistakes)?;
     let is_new = fs::symlink_metadata(&entry.file).is_err();
     if is_new {
-        files::write(&entry.file, &brief.start)?;
+        let first_line = if words.is_empty() { "" } else { IN_CHINESE };
+        files::write(&entry.file, &format!("{first_line}{}", brief.start))?;
     }
-    Ok(screens::brief(entry, &brief, is_new))
+    Ok(screens::brief(entry, &brief, is_new, words))
 }
 
-fn check(entry: &Entry, as_json: bool) -> super::Result {
+fn check(entry: &Entry, as_json: bool, words: &Dictionary) -> super::Result {
     let grade = entry.grade()?;
     match as_json {
         true => output::data(&json::line(&grade))?,
-        false => output::result(&screens::grade(entry, &grade))?,
+        false => output::result(&screens::grade(entry, &grade, words))?,
     }
     Ok(if grade.solved { Exit::Passed } else { Exit::Violated })
 }
 
 impl Entry {
+    fn edited(&self) -> Option<impl Ord + use<>> {
+        fs::metadata(&self.file).and_then(|file| file.modified()).ok()
+    }
+
     fn grade(&self) -> super::Result<Grade> {
         let name = self.file.display().to_string();
         if !self.file.exists() {

@@ -1,119 +1,134 @@
 //! What `faultlab challenge` prints.
 
 use super::Entry;
-use crate::layout::{FACT, fact, one_line, wrapped};
+use crate::layout::{FACT, columns, fact, one_line, wrapped};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use faultlab_api::challenge::{Brief, Goal, Grade, Outcome};
+use faultlab_render::text::Dictionary;
 use std::fmt::Write as _;
 
-pub(super) fn list(all: &[Entry]) -> String {
+pub(super) fn list(all: &[Entry], words: &Dictionary) -> String {
     let width = all.iter().map(|entry| entry.name.len()).max().unwrap_or(0);
     let mut out = String::new();
     let mut unsolved = Vec::new();
     for entry in all {
         let is_solved = entry.grade().is_ok_and(|grade| grade.solved);
         let state = match (is_solved, entry.file.exists()) {
-            (true, _) => styled(GOOD, "solved "),
-            (false, true) => "started".to_owned(),
+            (true, _) => styled(GOOD, &padded(&words.tr("solved"), 7)),
+            (false, true) => padded(&words.tr("started"), 7),
             (false, false) => "       ".to_owned(),
         };
         if !is_solved {
             unsolved.push(entry.name);
         }
-        let level = styled(DIM, &format!("{:6}", entry.challenge.level.word()));
-        let _ = writeln!(out, "{:width$}  {level}  {state}  {}", entry.name, entry.challenge.title);
+        let level = styled(DIM, &padded(&words.tr(entry.challenge.level.word()), 6));
+        let _ = writeln!(out, "{:width$}  {level}  {state}  {}", entry.name, words.tr(&entry.challenge.title));
     }
-    let _ = write!(out, "\n{} of {} are solved in this folder.", all.len() - unsolved.len(), all.len());
+    let [solved, count] = [all.len() - unsolved.len(), all.len()].map(|count| count.to_string());
+    let _ = write!(out, "\n{}", words.fill("{1} of {2} are solved in this folder.", &[&solved, &count]));
     if let Some(next) = unsolved.first() {
-        let _ = write!(out, " Next: faultlab challenge start {next}");
+        let _ = write!(out, " {}", words.fill("Next: {1}", &[&format!("faultlab challenge start {next}")]));
     }
     out + "\n"
 }
 
-pub(super) fn brief(entry: &Entry, brief: &Brief, is_new: bool) -> String {
+pub(super) fn brief(entry: &Entry, brief: &Brief, is_new: bool, words: &Dictionary) -> String {
     let Entry { name, challenge, .. } = entry;
-    let file = entry.file.display();
-    let mut out = format!("{} ({})\n\n", styled(BOLD, &challenge.title), challenge.level.word());
-    out += &format!("{}\n\n", paragraph(&challenge.story));
-    let settings = brief.settings.iter().map(|setting| format!("{}: {}", setting.key, setting.about));
-    out += &facts("Change", settings);
-    out += &facts("Budget", brief.budget.iter().cloned());
-    out += &facts("Goals", brief.goals.iter().map(goal));
-    out += &match is_new {
-        true => format!("\nWrote {file}. Edit it, and then:\n"),
-        false => format!("\n{file} is here already and stays as it is. Delete it to begin again.\n"),
+    let file = entry.file.display().to_string();
+    let mut out = format!("{} ({})\n\n", styled(BOLD, &words.tr(&challenge.title)), words.tr(challenge.level.word()));
+    out += &format!("{}\n\n", paragraph(&words.tr(&challenge.story)));
+    let settings = brief.settings.iter().map(|setting| format!("{}: {}", setting.key, words.tr(&setting.about)));
+    out += &facts(&words.tr("Change"), settings);
+    out += &facts(&words.tr("Budget"), brief.budget.iter().map(|budget| words.recognised(budget)));
+    out += &facts(&words.tr("Goals"), brief.goals.iter().map(|it| goal(it, words)));
+    let next = match is_new {
+        true => words.fill("Wrote {1}. Edit it, and then:", &[&file]),
+        false => words.fill("{1} is here already and stays as it is. Delete it to begin again.", &[&file]),
     };
+    let _ = writeln!(out, "\n{next}");
     let commands = [
-        (format!("faultlab challenge check {name}"), "grade your settings"),
-        (format!("faultlab challenge hint {name}"), "get a hint"),
-        (format!("faultlab run {file}"), "see what happens"),
-        (format!("faultlab explain {}", challenge.page), "read about the pattern"),
+        (format!("faultlab challenge check {name}"), words.tr("grade your settings")),
+        (format!("faultlab challenge hint {name}"), words.tr("get a hint")),
+        (format!("faultlab run {file}"), words.tr("see what happens")),
+        (format!("faultlab explain {}", challenge.page), words.tr("read about the pattern")),
     ];
     let width = commands.iter().map(|(command, _)| command.len()).max().unwrap_or(0);
     for (command, about) in commands {
-        let _ = writeln!(out, "  {command:width$}  {}", styled(DIM, about));
+        let _ = writeln!(out, "  {command:width$}  {}", styled(DIM, &about));
     }
     out
 }
 
-fn goal(goal: &Goal) -> String {
-    let situation = if goal.situation.is_empty() { String::new() } else { format!(" ({})", goal.situation) };
+fn goal(goal: &Goal, words: &Dictionary) -> String {
+    let situation = if goal.situation.is_empty() { String::new() } else { format!(" ({})", words.tr(&goal.situation)) };
     let wanted = if goal.wanted.is_empty() { String::new() } else { format!(": {}", goal.wanted) };
-    format!("{}{situation}{wanted}", goal.about)
+    format!("{}{situation}{wanted}", words.tr(&goal.about))
 }
 
-pub(super) fn grade(entry: &Entry, grade: &Grade) -> String {
+pub(super) fn grade(entry: &Entry, grade: &Grade, words: &Dictionary) -> String {
     let Entry { name, challenge, .. } = entry;
-    let mut out = format!("{}\n\n", styled(BOLD, &challenge.title));
+    let mut out = format!("{}\n\n", styled(BOLD, &words.tr(&challenge.title)));
     if let Some(cost) = &grade.cost {
-        out += &line(cost.spent <= cost.most, &format!("Budget: {} of {} {}", cost.spent, cost.most, cost.unit));
+        let (spent, most, unit) = (cost.spent.to_string(), cost.most.to_string(), words.tr(&cost.unit));
+        out += &line(cost.spent <= cost.most, &words.fill("Budget: {1} of {2} {3}", &[&spent, &most, &unit]), words);
     }
     let mut situation = "";
     for outcome in &grade.goals {
         if outcome.goal.situation != situation {
             situation = &outcome.goal.situation;
-            let _ = writeln!(out, "{situation}:");
+            let _ = writeln!(out, "{}:", words.tr(situation));
         }
-        out += &line(outcome.met, &result(outcome));
+        out += &line(outcome.met, &result(outcome, words), words);
     }
-    let _ = writeln!(out, "\n{}", styled(if grade.solved { GOOD } else { BAD }, &wrapped(&grade.headline, "")));
+    let _ = writeln!(
+        out,
+        "\n{}",
+        styled(if grade.solved { GOOD } else { BAD }, &wrapped(&words.recognised(&grade.headline), ""))
+    );
     if grade.solved {
-        let _ = writeln!(out, "{}\n", paragraph(&challenge.lesson));
-        out += &fact("Read", &format!("faultlab explain {}", challenge.page));
-        return out + &fact("Go on", "faultlab challenge");
+        let _ = writeln!(out, "{}\n", paragraph(&words.tr(&challenge.lesson)));
+        out += &fact(&words.tr("Read"), &format!("faultlab explain {}", challenge.page));
+        return out + &fact(&words.tr("Go on"), "faultlab challenge");
     }
     if let Some(seed) = grade.seed {
-        out += &fact("See why", &format!("faultlab run {} --seed {seed}", entry.file.display()));
+        out += &fact(&words.tr("See why"), &format!("faultlab run {} --seed {seed}", entry.file.display()));
     }
-    out + &fact("Hint", &format!("faultlab challenge hint {name}"))
+    out + &fact(&words.tr("Hint"), &format!("faultlab challenge hint {name}"))
 }
 
-fn result(Outcome { goal, actual, .. }: &Outcome) -> String {
+fn result(Outcome { goal, actual, .. }: &Outcome, words: &Dictionary) -> String {
+    let about = words.tr(&goal.about);
     match (goal.wanted.is_empty(), actual.is_empty()) {
-        (false, _) => format!("{}: {actual} (goal: {})", goal.about, goal.wanted),
-        (true, false) => format!("{}: {}", goal.about, one_line(actual)),
-        (true, true) => goal.about.clone(),
+        (false, _) => words.fill("{1}: {2} (goal: {3})", &[&about, actual, &goal.wanted]),
+        (true, false) => format!("{about}: {}", one_line(actual)),
+        (true, true) => about,
     }
 }
 
-fn line(met: bool, text: &str) -> String {
-    let mark = if met { styled(GOOD, "met   ") } else { styled(BAD, "MISSED") };
+fn line(met: bool, text: &str, words: &Dictionary) -> String {
+    let (style, word) = if met { (GOOD, words.tr("met")) } else { (BAD, words.tr("MISSED")) };
+    let mark = styled(style, &padded(&word, 6));
     format!("  {mark}  {}\n", wrapped(text, "          "))
 }
 
-pub(super) fn hints(entry: &Entry, number: usize) -> String {
+pub(super) fn hints(entry: &Entry, number: usize, words: &Dictionary) -> String {
     let hints = &entry.challenge.hints;
     let mut out = String::new();
     for (index, hint) in hints.iter().enumerate().take(number) {
-        out += &fact(&format!("Hint {} of {}", index + 1, hints.len()), &wrapped(hint, FACT));
+        let name = words.fill("Hint {1} of {2}", &[&(index + 1).to_string(), &hints.len().to_string()]);
+        out += &fact(&name, &wrapped(&words.tr(hint), FACT));
     }
     let more = if number < hints.len() { format!("--number {}", number + 1) } else { "--solution".to_owned() };
-    out + &fact("More", &format!("faultlab challenge hint {} {more}", entry.name))
+    out + &fact(&words.tr("More"), &format!("faultlab challenge hint {} {more}", entry.name))
 }
 
-pub(super) fn solution(entry: &Entry) -> String {
+pub(super) fn solution(entry: &Entry, words: &Dictionary) -> String {
     let changes = entry.challenge.solution.iter().map(|change| change.replacen('=', " = ", 1));
-    facts("A solution", changes) + "\n" + &paragraph(&entry.challenge.lesson) + "\n"
+    facts(&words.tr("A solution"), changes) + "\n" + &paragraph(&words.tr(&entry.challenge.lesson)) + "\n"
+}
+
+fn padded(word: &str, width: usize) -> String {
+    word.to_owned() + &" ".repeat(width.saturating_sub(columns(word)))
 }
 
 /// A text of several lines, broken anew for this terminal.
