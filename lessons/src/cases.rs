@@ -6,6 +6,7 @@
 //! A case must accept every right answer. [`Cases::equal`] is for functions with one right result, [`Cases::accept`] for the others.
 
 use crate::answer;
+use faultlab_render::text::Dictionary;
 use std::any::Any;
 use std::fmt::{Debug, Display};
 use std::panic::{self, AssertUnwindSafe};
@@ -89,21 +90,47 @@ impl<'a> Cases<'a> {
         right: &dyn Display,
         attempt: &mut dyn FnMut() -> Result<(), String>,
     ) {
-        if self.miss.is_some() || !(self.wanted.is_empty() || self.wanted.iter().any(|wanted| wanted == case)) {
+        if !self.wants(case) {
             return;
         }
         self.tried.push(case);
         answer::begin(&given.to_string());
         let story = match panic::catch_unwind(AssertUnwindSafe(attempt)) {
             Ok(Ok(())) => return,
-            Ok(Err(yours)) => format!("{given}: {what} should be {right}, yours is {yours}."),
-            Err(panic) => {
-                let place = answer::place_of_panic().map_or_else(String::new, |place| format!(" at {place}"));
-                format!("{given}: {what} should be {right}, yours panicked{place}: {}.", said(&*panic))
-            }
+            Ok(Err(yours)) => story(given, what, right, &yours),
+            Err(panic) => format!("{given}: {what} should be {right}, {}.", panicked(&*panic)),
         };
         self.miss = Some(Miss { case, story });
     }
+
+    /// Whether this case is still to be tried.
+    pub(crate) fn wants(&self, case: &str) -> bool {
+        self.miss.is_none() && (self.wanted.is_empty() || self.wanted.iter().any(|wanted| wanted == case))
+    }
+}
+
+/// The sentence about a wrong result.
+pub(crate) fn story(given: &dyn Display, what: &str, right: &dyn Display, yours: &str) -> String {
+    format!("{given}: {what} should be {right}, yours is {yours}.")
+}
+
+/// The same in the reader's language. The dictionary has each of its parts.
+pub(crate) fn translated(story: &str, dictionary: &Dictionary) -> String {
+    let steps = |part: &str| part.split(" → ").map(|step| dictionary.recognised(step)).collect::<Vec<_>>().join(" → ");
+    let parts = || {
+        let (rest, yours) = story.strip_suffix('.')?.rsplit_once(", yours is ")?;
+        let (rest, right) = rest.rsplit_once(" should be ")?;
+        let (given, what) = rest.rsplit_once(": ")?;
+        Some([given, what, right, yours].map(steps))
+    };
+    let Some([given, what, right, yours]) = parts() else { return story.to_owned() };
+    dictionary.fill("{1}: {2} should be {3}, yours is {4}.", &[&given, &what, &right, &yours])
+}
+
+/// The end of the sentence about a panic.
+pub(crate) fn panicked(panic: &(dyn Any + Send)) -> String {
+    let place = answer::place_of_panic().map_or_else(String::new, |place| format!(" at {place}"));
+    format!("yours panicked{place}: {}", said(panic))
 }
 
 /// The message of a panic.

@@ -1,11 +1,13 @@
 //! A lesson's checks in their order, up to the first that fails. The command and the lesson's page in the book both use this.
 
 use crate::folder::Folder;
+use crate::generated::GENERATED;
 use crate::job::{Broke, Finding, Trial};
 use crate::language::Language;
 use crate::part::YOURS;
 use crate::syllabus::{Advice, Check};
 use faultlab_check::Verdict;
+use faultlab_scenario::Class;
 
 /// The first check that an answer does not pass.
 #[derive(Clone, Debug)]
@@ -23,6 +25,11 @@ impl Failure<'_> {
     /// The name of what fails. Hints begin anew when it changes.
     pub fn name(&self) -> &str {
         self.advice.as_ref().map_or(&self.check.name, |advice| &advice.name)
+    }
+
+    /// The version with which `lab run` shows the failure again. Only a scenario as it is written runs again from its name and its seed.
+    pub fn again(&self) -> Option<&str> {
+        self.broke.as_ref()?.again.as_deref().filter(|_| self.check.class == Class::Written)
     }
 
     /// Whether a case broke. Its story is prose, and that of a run has columns.
@@ -52,10 +59,58 @@ impl Folder {
         Ok(None)
     }
 
+    /// A run in which an answer does harm, after a case has refused it. The checks come in the order of their ideas, so the first
+    /// that fails is the simplest, unless the lesson knows the mistake and names another.
+    pub fn find_harm(
+        &self,
+        refused: &Failure<'_>,
+        mut run: impl FnMut(Trial) -> Result<Finding, String>,
+    ) -> Option<Failure<'_>> {
+        let mistake = self.mistakes().into_iter().find(|mistake| mistake.name == refused.name());
+        let is_named = |check: &&Check| mistake.and_then(|it| it.fails).is_some_and(|(name, _)| name == check.name);
+        // The checks before the refusal have passed.
+        let later = self.syllabus.check.iter().skip_while(|check| check.name != refused.check.name);
+        let (named, others): (Vec<&Check>, Vec<&Check>) =
+            later.filter(|check| check.cases.is_empty()).partition(is_named);
+        // These two kinds take long, and the reader waits.
+        let others = others.into_iter().filter(|check| !check.every_order && check.catches.is_empty());
+        for check in named.into_iter().chain(others) {
+            let Finding { verdict, ran, broke } = self.trial(check, YOURS, 0..check.seeds).and_then(&mut run).ok()?;
+            if verdict != Verdict::Pass {
+                // An answer that throws or hangs ends no run, and the reader has a mistake to mend first.
+                return (ran > 0 && broke.is_some()).then_some(Failure { check, broke, advice: None });
+            }
+        }
+        None
+    }
+
+    /// The smallest input for which an answer is wrong, after a run has refused it. None while a later function fails its chosen
+    /// cases: the reader may not have written it yet.
+    pub fn find_input(
+        &self,
+        refused: &Failure<'_>,
+        mut run: impl FnMut(Trial) -> Result<Finding, String>,
+    ) -> Option<Failure<'_>> {
+        let later = self.syllabus.check.iter().skip_while(|check| check.name != refused.check.name);
+        for check in later.filter(|check| !check.cases.is_empty()) {
+            if let Some(broke) = self.trial(check, YOURS, 0..0).and_then(&mut run).ok()?.broke {
+                let advice = self.advice(check, &broke).filter(|advice| advice.name != GENERATED);
+                return (broke.what == GENERATED).then_some(Failure { check, broke: Some(broke), advice });
+            }
+        }
+        None
+    }
+
     /// A text of the lesson, with the names that a language has.
     pub fn respell_in(&self, language: Language, text: &str) -> String {
         let parts = self.lesson.exercises().into_iter().filter_map(|lesson| lesson.part);
         let interfaces: Vec<_> = parts.map(|part| part.interface()).collect();
         language.respell(text, &interfaces)
+    }
+
+    /// The story of a case, with the values and the fields that a language has.
+    pub fn values_in(&self, language: Language, story: &str) -> String {
+        let types = self.lesson.part.map(|part| part.interface().types()).unwrap_or_default();
+        language.fields(&language.values(story), &types)
     }
 }

@@ -8,9 +8,10 @@
 //! they were, so that `git pull` has no reason to stop at a changed one, and what was written there is taken over.
 
 use crate::folder::Files;
-use crate::language::Language;
+use crate::language::{GO_MODULE, Language};
 use crate::progress::fingerprint;
-use crate::{Lesson, region};
+use crate::{ALL, Lesson, region};
+use faultlab_render::text::Dictionary;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -35,12 +36,25 @@ const ORIGINALS: &[(&str, u64)] = &[
 pub struct Exercises {
     root: PathBuf,
     files: Files,
+    /// Translates the comments of new files.
+    dictionary: Dictionary,
+}
+
+/// Whether a folder has a file with the name of an answer.
+pub(crate) fn has_answers(folder: &Path) -> bool {
+    let is_there =
+        |lesson: &Lesson, language: Language| folder.join(lesson.name()).with_extension(language.extension()).is_file();
+    ALL.iter().any(|lesson| Language::ALL.into_iter().any(|language| is_there(lesson, language)))
 }
 
 impl Exercises {
     /// Those of a reader who works in this folder.
     pub fn new(root: &Path, files: &Files) -> Self {
-        Self { root: root.to_path_buf(), files: files.clone() }
+        Self { root: root.to_path_buf(), files: files.clone(), dictionary: Dictionary::default() }
+    }
+
+    pub(crate) fn translated_by(self, dictionary: Dictionary) -> Self {
+        Self { dictionary, ..self }
     }
 
     /// The file of a lesson's exercise.
@@ -57,8 +71,17 @@ impl Exercises {
         if !path.exists() {
             let earlier = self.earlier(lesson).filter(|_| language == Language::Rust);
             write(&path, &earlier.map_or_else(|| self.fresh(lesson, language), Ok)?)?;
+            let module = path.with_file_name("go.mod");
+            if language == Language::Go && !module.exists() {
+                write(&module, GO_MODULE)?;
+            }
         }
         Ok(path)
+    }
+
+    /// Whether the file of an exercise differs from a new one.
+    pub(crate) fn is_written(&self, lesson: &Lesson, language: Language) -> bool {
+        fs::read_to_string(self.path(lesson, language)).is_ok_and(|text| Ok(text) != self.fresh(lesson, language))
     }
 
     /// What a lesson leaves to its reader.
@@ -66,7 +89,7 @@ impl Exercises {
     /// # Errors
     /// If the lesson's reference cannot be read.
     pub fn fresh(&self, lesson: &Lesson, language: Language) -> Result<String, String> {
-        match language.stub(lesson) {
+        match language.translated_stub(lesson, &self.dictionary) {
             Some(stub) => Ok(stub.text()),
             None => Ok(region::exercise(&self.files.text(&format!("{}/reference.rs", lesson.module()))?)),
         }

@@ -1,6 +1,7 @@
 //! A lesson's folder: its texts, its scenarios as jobs, and the advice for what breaks.
 
 use crate::Lesson;
+use crate::generated::GENERATED;
 use crate::hunt::Culprit;
 use crate::job::{Broke, Scene, Showing, Trial};
 use crate::language::Language;
@@ -48,9 +49,10 @@ impl Files {
     }
 }
 
-/// `advice.toml`: for mistakes that every lesson can have.
+/// `advice.toml`: the check that every exercise ends with, and advice for mistakes that every lesson can have.
 #[derive(Deserialize)]
 struct Common {
+    check: Vec<Check>,
     advice: Vec<Advice>,
 }
 
@@ -72,10 +74,13 @@ impl Folder {
     /// Names the file, and the line of a mistake.
     pub fn open(files: &Files, lesson: &'static Lesson) -> Result<Self, String> {
         let name = format!("{}/lesson.toml", lesson.module());
-        let syllabus = toml::from_str(&files.text(&name)?).map_err(|error| format!("{name}: {error}"))?;
+        let mut syllabus: Syllabus = toml::from_str(&files.text(&name)?).map_err(|error| format!("{name}: {error}"))?;
         let common = toml::from_str::<Common>(&files.text("advice.toml")?);
-        let common = common.map_err(|error| format!("advice.toml: {error}"))?.advice;
-        Ok(Self { lesson, syllabus, common, files: files.clone() })
+        let common = common.map_err(|error| format!("advice.toml: {error}"))?;
+        if lesson.part.is_some() {
+            syllabus.check.extend(common.check);
+        }
+        Ok(Self { lesson, syllabus, common: common.advice, files: files.clone() })
     }
 
     /// The lesson's name.
@@ -178,7 +183,9 @@ impl Folder {
             let finding = cases(vec![broke.what.clone()], mistake.name).run(self.lesson);
             finding.is_ok_and(|finding| finding.broke.is_some_and(|own| own.story == broke.story))
         };
-        suspects.iter().find(is_alike).or(suspects.first()).copied()
+        // Any mistake can fail with generated inputs, so none of them is the usual one.
+        let usual = suspects.first().filter(|_| broke.what != GENERATED);
+        suspects.iter().find(is_alike).or(usual).copied()
     }
 
     /// Runs the scenario of a question, and reads the answer off it.

@@ -26,6 +26,9 @@ pub struct Grade {
     /// The first thing that went wrong.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) note: Option<String>,
+    /// The reader's files that were graded.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) files: Vec<String>,
 }
 
 impl Folder {
@@ -76,6 +79,7 @@ impl Grade {
             cost: [0; 2],
             runs: 0,
             note: None,
+            files: Vec::new(),
         }
     }
 

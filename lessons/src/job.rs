@@ -7,22 +7,19 @@ use crate::bridge::{self, Defect};
 use crate::cases::Cases;
 use crate::hunt::Culprit;
 use crate::worlds::shop::SHOP;
-use crate::{Lesson, answer, focus};
+use crate::{Lesson, answer, focus, page};
 use faultlab_check::{Kind, PropertyStatus, Verdict};
 use faultlab_core::engine::Span;
-use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::End;
-use faultlab_render::explorer::{self, Extent};
-use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions, RunReport, Status, Summary};
+use faultlab_render::explorer;
+use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions, RunReport, Status};
 use faultlab_search::explore::outcome::Outcome;
 use faultlab_search::explore::shrink::{self, Budget};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::fs;
-use std::io;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// After how many events a run is stopped: several times what the longest run of a reference takes.
 const EVENTS: i64 = 100_000;
@@ -191,7 +188,7 @@ impl Trial {
         let report = plan.run(&RunOptions { trace: true, ..RunOptions::default() });
         if let Some(page) = &self.page {
             // If the page cannot be written, the story is still complete.
-            let _ = write_page(page, &*plan, &report);
+            let _ = page::write_failure(page, lesson, &*plan, &report, !self.every_order);
         }
         let (what, story) = story(&report);
         Broke { seed, what, story, again: Some(self.scene.version.clone()) }
@@ -271,7 +268,7 @@ impl Showing {
     /// As [`run`](Self::run).
     pub fn run_with_block(&self, lesson: &Lesson) -> Result<(Shown, Vec<u8>), String> {
         let (shown, plan, report) = self.play(lesson, true)?;
-        Ok((shown, explored(&*plan, &report, explorer::block)))
+        Ok((shown, page::explored(&*plan, &report, explorer::block)))
     }
 
     fn play(&self, lesson: &Lesson, trace: bool) -> Result<(Shown, Box<dyn AnyScenario>, RunReport), String> {
@@ -286,7 +283,7 @@ impl Showing {
             return Err(defect.story);
         }
         if let Some(page) = &self.page {
-            write_page(page, &*plan, &report).map_err(|error| format!("{}: {error}", page.display()))?;
+            page::write(page, &*plan, &report)?;
         }
         let broke = (report.verdict == Verdict::Fail).then(|| story(&report).0);
         let (verdict, text, numbers) =
@@ -345,23 +342,4 @@ fn summary(scenario: &dyn AnyScenario, report: &RunReport, version: &str) -> Str
         let _ = write!(text, "\n{}", story(report).1);
     }
     text
-}
-
-/// What `render` makes of a run, for the explorer.
-fn explored<T>(scenario: &dyn AnyScenario, report: &RunReport, render: fn(&explorer::Shown) -> T) -> T {
-    let trace = report.trace.as_ref().expect("runs that are looked at keep a trace");
-    let extent = Extent::of(trace, None);
-    let states = &scenario.states(&RunOptions::default(), extent.states, RecordId(u64::MAX));
-    let summary = serde_json::to_value(Summary::from(report)).expect("a summary is plain data");
-    render(&explorer::Shown { trace, states: &states, extent, about: scenario.about(), summary: &summary })
-}
-
-/// Writes the page of a run, whole or not at all.
-fn write_page(page: &Path, scenario: &dyn AnyScenario, report: &RunReport) -> io::Result<()> {
-    if let Some(folder) = page.parent() {
-        fs::create_dir_all(folder)?;
-    }
-    let new = page.with_extension("new");
-    fs::write(&new, explored(scenario, report, explorer::page))?;
-    fs::rename(new, page)
 }

@@ -4,9 +4,9 @@
 //! |---|---|
 //! | `course/` | one folder for each lesson; `README.md` tells how to write one |
 //! | [`worlds`] | what a world is built with, and the worlds that several lessons share |
-//! | `macros`, [`part`], [`cases`] | what a lesson is written with |
+//! | `macros`, [`part`], [`cases`], [`generated`] | what a lesson is written with |
 //! | [`syllabus`], [`folder`], [`graph`] | what its files say, and how lessons depend on each other |
-//! | [`job`], [`hunt`], [`checks`], [`grade`] | checks and runs of one version of a part |
+//! | [`job`], [`hunt`], [`checks`], [`grade`], `page` | checks and runs of one version of a part |
 //! | [`bridge`], [`language`] | answers in other languages than Rust |
 //! | [`lab`], [`answer`], [`exercises`], [`progress`] | the command, and the reader's files |
 //!
@@ -24,6 +24,7 @@ mod course;
 pub mod exercises;
 mod focus;
 pub mod folder;
+pub mod generated;
 pub mod grade;
 pub mod graph;
 pub mod hunt;
@@ -32,6 +33,7 @@ pub mod lab;
 pub mod language;
 mod lesson;
 mod orders;
+mod page;
 pub mod part;
 pub mod picture;
 pub mod prelude;

@@ -3,7 +3,7 @@
 /// Declares an exercise: constants, type aliases, structs and enums, and last the trait that the reader implements.
 ///
 /// Besides these items it makes their JSON, the [`Interface`](crate::bridge::Interface) from which stubs are written, and `PART` with all
-/// versions. The module must have `reference::Answer`, `mistakes::MISTAKES` and a function `cases`.
+/// versions. The module must have `reference::Answer`, `mistakes::MISTAKES`, and the functions `cases` and `generated::cases`.
 macro_rules! exercise {
     // The list in brackets collects the constants and aliases. Other types are found through the functions.
     (@[$($seen:tt)*] $(#[doc = $doc:literal])+ pub const $name:ident: $kind:ty = $value:expr; $($rest:tt)*) => {
@@ -113,6 +113,7 @@ macro_rules! exercise {
             reference: &reference::Answer,
             mistakes: mistakes::MISTAKES,
             cases,
+            generated: generated::cases,
             installed: std::sync::OnceLock::new(),
             foreign: &Foreign,
         };
@@ -212,6 +213,23 @@ macro_rules! mistakes {
             (mistake, &Code)
         }),+];
     };
+}
+
+/// Tells a call as a [generated](crate::generated) input, and makes it. Each argument is a variable with the name that the exercise has.
+macro_rules! call {
+    ($input:ident, $part:ident.$function:ident($($argument:expr),+)) => {{
+        let arguments = [$(format!("`{}` = {:?}", stringify!($argument).trim_start_matches('&'), $argument)),+];
+        $input.given(format_args!("`{}` gets {}", stringify!($function), arguments.join(", ")));
+        $part.$function($($argument),+)
+    }};
+}
+
+/// The same, and demands the result of the reference.
+macro_rules! same {
+    ($input:ident, $part:ident.$function:ident($($argument:expr),+)) => {{
+        let yours = call!($input, $part.$function($($argument),+));
+        $input.equal("the result", reference::Answer.$function($($argument),+), yours);
+    }};
 }
 
 /// Declares what a monitor tests: a constant with the name of each property, and `PROPERTIES` with all of them.

@@ -42,6 +42,7 @@ pub struct Part<T: ?Sized + 'static> {
     pub(crate) reference: &'static T,
     pub(crate) mistakes: &'static [(Mistake, &'static T)],
     pub(crate) cases: fn(&T, &mut Cases<'_>),
+    pub(crate) generated: fn(&T, &mut Cases<'_>),
     /// The reader's answer in Rust.
     pub(crate) installed: OnceLock<&'static T>,
     /// Passes calls to the reader's answer in another language.
@@ -126,5 +127,6 @@ impl<T: ?Sized + Sync> AnyPart for Part<T> {
 
     fn try_cases(&self, version: Version, cases: &mut Cases<'_>) {
         (self.cases)(self.get(version), cases);
+        (self.generated)(self.get(version), cases);
     }
 }

@@ -3,8 +3,9 @@
 use crate::folder::Folder;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::trace::RecordKind;
-use faultlab_scenario::RunOptions;
+use faultlab_scenario::{RunOptions, RunReport};
 use serde::Deserialize;
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 /// The edges of the area with the curves.
@@ -46,24 +47,29 @@ pub struct Curve {
 }
 
 impl Picture {
-    /// The sum of a counter in each interval of a run.
-    fn measure(&self, folder: &Folder, curve: &Curve) -> Result<Vec<u64>, String> {
+    /// Runs the scenario for a curve.
+    fn measure(&self, folder: &Folder, curve: &Curve) -> Result<(String, Vec<u64>), String> {
         let scenario = folder.scene(&self.scenario, &curve.version)?.load(folder.lesson, None)?;
         let report = scenario.run(&RunOptions { trace: true, ..RunOptions::default() });
         if !report.counters.contains_key(curve.count.as_str()) {
             return Err(format!("lesson.toml: no run counts `{}`", curve.count));
         }
+        Ok((curve.label.clone(), self.sums(&report, &curve.count)))
+    }
+
+    /// The sum of a counter in each interval of a run.
+    fn sums(&self, report: &RunReport, count: &str) -> Vec<u64> {
         let every = self.every.as_nanos().max(1);
         let mut sums = vec![0; (report.duration.as_nanos() / every) as usize];
         for record in report.trace.iter().flat_map(|trace| &trace.records) {
             if let RecordKind::Note { name, amount } = record.what
-                && name == curve.count
+                && name == count
                 && let Some(sum) = sums.get_mut((record.time.as_nanos() / every) as usize)
             {
                 *sum += amount;
             }
         }
-        Ok(sums)
+        sums
     }
 
     /// Runs the scenario and draws it.
@@ -72,8 +78,30 @@ impl Picture {
     /// If it names what there is not.
     pub fn svg(&self, folder: &Folder) -> Result<String, String> {
         let curves = self.curves.iter().map(|curve| self.measure(folder, curve)).collect::<Result<Vec<_>, _>>()?;
-        let most = curves.iter().flatten().copied().max().unwrap_or(0).max(1);
-        let points = curves.iter().map(Vec::len).max().unwrap_or(0).max(1) as u64;
+        Ok(self.draw(&curves))
+    }
+
+    /// Draws its counters for a run of the reader's answer and one of the reference. None if they show no difference.
+    pub(crate) fn compare(&self, yours: &RunReport, reference: &RunReport) -> Option<String> {
+        let counts: BTreeSet<&str> = self.curves.iter().map(|curve| curve.count.as_str()).collect();
+        let mut curves = Vec::new();
+        for count in counts {
+            let [own, right] = [yours, reference].map(|report| self.sums(report, count));
+            // One point is no curve.
+            if own != right && own.len() > 1 {
+                curves.extend([
+                    (format!("{count}, with your answer"), own),
+                    (format!("{count}, with the reference"), right),
+                ]);
+            }
+        }
+        (!curves.is_empty()).then(|| self.draw(&curves))
+    }
+
+    /// Draws curves, each with its label.
+    fn draw(&self, curves: &[(String, Vec<u64>)]) -> String {
+        let most = curves.iter().flat_map(|(_, sums)| sums).copied().max().unwrap_or(0).max(1);
+        let points = curves.iter().map(|(_, sums)| sums.len()).max().unwrap_or(0).max(1) as u64;
         let top = most.next_multiple_of(step(most));
         let y = |value: u64| BOTTOM - value * (BOTTOM - TOP) / top;
         let x = |halves: u64| LEFT + halves * (RIGHT - LEFT) / (2 * points);
@@ -93,15 +121,15 @@ impl Picture {
             let _ = writeln!(out, "<text x=\"{x}\" y=\"{y}\" text-anchor=\"middle\">{time}</text>");
         }
         let legend = (BOTTOM + 44..).step_by(20);
-        for (((curve, sums), (colour, dashes)), row) in self.curves.iter().zip(&curves).zip(PENS).zip(legend) {
+        for (((label, sums), (colour, dashes)), row) in curves.iter().zip(PENS).zip(legend) {
             let pen = format!("fill=\"none\" stroke=\"{colour}\" stroke-width=\"2\" stroke-dasharray=\"{dashes}\"");
             let line: Vec<String> =
                 (0..).zip(sums).map(|(point, sum)| format!("{},{}", x(2 * point + 1), y(*sum))).collect();
             let _ = writeln!(out, "<polyline points=\"{}\" {pen}/>", line.join(" "));
             let _ = writeln!(out, "<path d=\"M{LEFT} {}h32\" {pen}/>", row - 5);
-            let _ = writeln!(out, "<text x=\"{}\" y=\"{row}\">{}</text>", LEFT + 40, escaped(&curve.label));
+            let _ = writeln!(out, "<text x=\"{}\" y=\"{row}\">{}</text>", LEFT + 40, escaped(label));
         }
-        Ok(out + "</svg>\n")
+        out + "</svg>\n"
     }
 }
 

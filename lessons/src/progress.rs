@@ -81,6 +81,8 @@ pub struct Progress {
     pub language: Option<String>,
     /// The learning path that the reader follows.
     pub path: Option<String>,
+    /// The language of the texts that the reader has asked for, unless it is English.
+    pub(crate) lang: Option<String>,
     lessons: BTreeMap<String, Standing>,
 }
 
@@ -102,6 +104,7 @@ impl Progress {
                 match (name.as_str(), value) {
                     ("current", toml::Value::String(lesson)) => progress.current = Some(lesson),
                     ("language", toml::Value::String(language)) => progress.language = Some(language),
+                    ("lang", toml::Value::String(lang)) => progress.lang = Some(lang),
                     ("path", toml::Value::String(path)) => progress.path = Some(path),
                     (_, value) => {
                         if let Ok(standing) = value.try_into() {
@@ -135,7 +138,8 @@ impl Progress {
 
     fn text(&self) -> String {
         let mut text = "# Your progress, a line a lesson. Lines of two copies may stand below each other.\n".to_owned();
-        for (key, value) in [("current", &self.current), ("language", &self.language), ("path", &self.path)] {
+        let Self { current, language, lang, path, .. } = self;
+        for (key, value) in [("current", current), ("language", language), ("lang", lang), ("path", path)] {
             if let Some(value) = value {
                 text += &format!("{key} = {value:?}\n");
             }

@@ -2,6 +2,7 @@
 
 use faultlab_scenario::Class;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// `lesson.toml`.
 #[derive(Clone, Debug, Deserialize)]
@@ -58,6 +59,21 @@ pub struct Syllabus {
     /// Advice that belongs to no single mistake of `mistakes.rs`. The first that fits counts.
     #[serde(default)]
     pub advice: Vec<Advice>,
+    /// The folder in `demos/` whose program has this pattern.
+    pub demo: Option<String>,
+    /// What the reader chooses from, in a project.
+    pub plan: Option<Plan>,
+}
+
+/// The defences of a project. Those that are its parts run the reader's answers, and the others their references.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Plan {
+    /// How many the reader may choose.
+    pub most: usize,
+    /// What each does, by the name of its lesson.
+    pub defences: BTreeMap<String, String>,
 }
 
 /// A section of the contents.

@@ -43,5 +43,6 @@ fn checks_that_run_side_by_side_give_the_grade_of_the_same_version_in_rust() {
     let believes_all = "\ndef on_told(committed, leader, agreed):\n    return max(committed, leader)\n";
     let solution = place.run(&["lab", "solution", "--give-up"]).exits(code::PASSED).out;
     place.write("exercises/commit.py", place.read("exercises/commit.py") + &solution + believes_all);
-    assert_eq!(grade("yours").exits(code::VIOLATED).out, grade("believes-all").out);
+    let yours = grade("yours").exits(code::VIOLATED).out;
+    assert_eq!(yours.replace(r#","files":["exercises/commit.py"]"#, ""), grade("believes-all").out);
 }

@@ -8,13 +8,17 @@ import { hasWords, normalised } from './message.js';
 /**
  * @typedef {import('./sources.js').Message} Message
  * @typedef {{ title?: string, summary?: string, story?: string, check?: { asks: string }[], scenario?: Record<string, { title?: string }>,
- *   question?: { asks: string, why: string }[], experiment?: { title: string, asks: string[] }, advice?: { look: string, hints: string[] }[] }} Syllabus
+ *   question?: { asks: string, why: string }[], experiment?: { title: string, asks: string[] }, advice?: { look: string, hints: string[] }[],
+ *   plan?: { defences: Record<string, string> } }} Syllabus
  */
 
 const COURSE = 'lessons/course';
 
 /** The folders whose code calls `tr` or `fill`. */
-const CODE = ['crates/cli/src/explain', 'lessons/src/lab'];
+const CODE = ['crates/cli/src/challenge', 'crates/cli/src/explain', 'lessons/src', 'lessons/src/lab', 'lessons/src/language'];
+
+/** The headings of `lab list`. */
+const TOPICS = ['Basics', 'Calls', 'Discovery', 'Agreement', 'Data', 'Transactions', 'Operations', 'Project'];
 
 /** A string in Rust. */
 const STRING = /"(?:[^"\\]|\\[^])*"/g;
@@ -31,7 +35,7 @@ function messagesOf(file, texts) {
 /** @param {string} path */
 function textsOfSyllabus(path) {
   /** @type {Syllabus} */
-  const { title, summary, story, check = [], scenario = {}, question = [], experiment, advice = [] } = parse(read(path));
+  const { title, summary, story, check = [], scenario = {}, question = [], experiment, advice = [], plan } = parse(read(path));
   return [
     title, summary, story,
     ...check.map(({ asks }) => asks),
@@ -39,6 +43,7 @@ function textsOfSyllabus(path) {
     ...question.flatMap(({ asks, why }) => [asks, why]),
     experiment?.title, ...experiment?.asks ?? [],
     ...advice.flatMap(({ look, hints }) => [look, ...hints]),
+    ...Object.values(plan?.defences ?? {}),
   ];
 }
 
@@ -60,13 +65,13 @@ function openings() {
 /** @returns {Message[]} */
 export function commandMessages() {
   const lessons = fs.readdirSync(join(ROOT, COURSE)).filter((name) => fs.existsSync(join(ROOT, COURSE, name, 'lesson.toml')));
-  const code = CODE.flatMap((folder) => fs.readdirSync(join(ROOT, folder)).map((name) => read(`${folder}/${name}`))).join('\n');
+  const code = CODE.flatMap((folder) => fs.readdirSync(join(ROOT, folder)).filter((name) => name.endsWith('.rs')).map((name) => read(`${folder}/${name}`))).join('\n');
   const calls = [...code.matchAll(new RegExp(`\\b(?:tr|fill)\\(\\s*(${STRING.source})`, 'g'))];
   return [
     ...messagesOf('lab/advice', textsOfSyllabus(`${COURSE}/advice.toml`)),
     ...lessons.flatMap((name) => {
       return messagesOf(`lab/${name.replaceAll('_', '-')}`, [...textsOfSyllabus(`${COURSE}/${name}/lesson.toml`), ...textsOfMistakes(`${COURSE}/${name}/mistakes.rs`)]);
     }),
-    ...messagesOf('command', [...calls.map(([, string]) => valueOf(string)), ...openings()]),
+    ...messagesOf('command', [...calls.map(([, string]) => valueOf(string)), ...TOPICS, ...openings()]),
   ];
 }

@@ -116,13 +116,15 @@ fn check(folder: &Folder, progress: Progress<'_>) -> Result<Value, String> {
 
 fn explain(folder: &Folder, failure: &Failure<'_>) -> Value {
     let respell = |text: &String| folder.respell_in(JS, text);
-    let (check, broke, advice) = (failure.check, failure.broke.as_ref(), failure.advice.as_ref());
-    let story = broke.map(|it| if failure.is_case() { respell(&JS.values(&it.story)) } else { it.story.clone() });
-    // Only a scenario as it is written runs again from its name and its seed.
-    let is_written = json!(check.class) == "written" && !check.every_order;
-    let again = broke.filter(|_| is_written).and_then(|broke| {
-        Some(json!({ "scenario": check.scenario, "version": broke.again.as_ref()?, "seed": broke.seed }))
-    });
+    let (broke, advice) = (failure.broke.as_ref(), failure.advice.as_ref());
+    let story =
+        broke.map(|it| if failure.is_case() { respell(&folder.values_in(JS, &it.story)) } else { it.story.clone() });
+    // A case is shown by a run in which the answer does harm.
+    let harm = failure.is_case().then(|| folder.find_harm(failure, |trial| trial.run(folder.lesson))).flatten();
+    let run = harm.as_ref().unwrap_or(failure);
+    let again = run.again().zip(run.broke.as_ref());
+    let again =
+        again.map(|(version, broke)| json!({ "scenario": run.check.scenario, "version": version, "seed": broke.seed }));
     json!({
         "name": failure.name(),
         "story": story,

@@ -113,7 +113,7 @@ export class Checks {
       for (const solution of solutions) solution.hidden = !more.hidden;
     };
     showHints(Number(standingOf(this.lab.name).step) || 0);
-    const watch = again ? [button(t`Watch this run`, () => this.watch(again))] : [];
+    const watch = again ? [button(isCase ? t`Watch your answer fail in the cluster` : t`Watch this run`, () => this.watch(again))] : [];
     this.#show('failed', ...told, ...advice, list, element('div', { className: 'lab-actions' }, more, ...watch), ...solutions);
   }
 

@@ -1,6 +1,7 @@
 //! What a server does with the entries that a leader sends; the rest of the cluster is in `../raft`.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

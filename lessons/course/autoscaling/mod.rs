@@ -1,6 +1,7 @@
 //! The number of servers in the [shop](crate::worlds::shop) follows its load.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

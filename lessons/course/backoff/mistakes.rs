@@ -116,4 +116,16 @@ mistakes! {
         ],
         fn may_begin(&self, waited: Millis, _: Millis) -> bool { waited <= LONGEST_WAIT }
     }
+
+    /// doubles first and caps afterwards, which overflows
+    "overflows" {
+        case: "generated",
+        look: "After enough attempts the doubled pause no longer fits into a number, and becomes zero or negative before you cap it.",
+        hints: [
+            "What is `BASE` times two to the power of 60 in your language?",
+            "A caller that retries for ever gets there within a minute.",
+            "Apply `CAP` after each doubling, or stop doubling after a few attempts.",
+        ],
+        fn pause(&self, attempts: i64, random: i64) -> Millis { random % BASE.wrapping_shl(attempts as u32 - 1).clamp(1, CAP) }
+    }
 }

@@ -1,6 +1,7 @@
 //! Pauses between retries at the gateway of the [shop](crate::worlds::shop), and shedding at its servers.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 
@@ -28,8 +29,8 @@ exercise! {
 
     /// The missing part.
     pub trait Retries: Sync {
-        /// At the gateway: so many attempts of a call have failed, at least one. Returns the pause before the next. It is spread
-        /// evenly from 0 to the longest pause by `random`, a number from 0 to about two billion.
+        /// At the gateway: so many attempts of a call have failed, from one to a hundred. Returns the pause before the next. It is
+        /// spread evenly from 0 to the longest pause by `random`, a number from 0 to about two billion.
         fn pause(&self, attempts: i64, random: i64) -> Millis;
 
         /// At the gateway: should the call be sent again after this pause? Only if it has attempts left, and if a server could

@@ -162,4 +162,16 @@ mistakes! {
             false
         }
     }
+
+    /// rounds a tenth of the requests down
+    "rounds-down" {
+        case: "generated",
+        look: "No retries are fewer than a tenth of one request. If you round that tenth down, a quiet caller can never retry.",
+        hints: [
+            "What is a tenth of 9 requests in your code?",
+            "A division of whole numbers drops the rest.",
+            "Multiply the retries by ten, and compare that with the requests.",
+        ],
+        fn may_retry(&self, requests: u64, retries: u64) -> bool { retries < requests / 10 }
+    }
 }

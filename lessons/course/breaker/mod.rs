@@ -4,6 +4,7 @@
 //! than it can do when it is back. When a web server asks, and when it asks again, is the lesson's part, [`Calls`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod policy;
 mod reference;

@@ -1,5 +1,6 @@
 //! Votes on a block among validators of which some lie.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;
@@ -25,6 +26,7 @@ exercise! {
         fn quorum(&self, validators: i64) -> i64;
 
         /// The block for which a quorum of different validators has voted, or none. A liar can vote often, and for several blocks.
+        /// If two blocks have a quorum, either will do.
         fn decide(&self, votes: &[Vote], quorum: i64) -> Option<i64>;
     }
 }

@@ -122,4 +122,24 @@ mistakes! {
             unless(canary.errors * stable.requests > stable.errors * canary.requests, canary, stable)
         }
     }
+
+    /// rounds both error rates down to whole percent
+    "whole-percent" {
+        case: "generated",
+        look: "A rate that is rounded to whole percent hides almost one point. Here that decides whether the canary is rolled back.",
+        hints: [
+            "What are the two rates exactly, and what are they in your code?",
+            "A division of whole numbers drops the rest.",
+            "Multiply both rates by both numbers of requests, so that you need not divide.",
+        ],
+        fn judge(&self, canary: &Counts, stable: &Counts) -> Decision {
+            let rate = |counts: &Counts| 100 * counts.errors / counts.requests.max(1);
+            match canary.requests {
+                _ if canary.requests.min(stable.requests) < FEWEST => Decision::Wait,
+                _ if rate(canary) > rate(stable) + MARGIN => Decision::RollBack,
+                ENOUGH.. => Decision::Promote,
+                _ => Decision::Wait,
+            }
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! A release in the [shop](crate::worlds::shop). The first half of its servers run the old version, and the others the new one.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

@@ -1,5 +1,6 @@
 //! A trace through three services whose clocks disagree.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;

@@ -120,4 +120,21 @@ mistakes! {
             leader.min(agreed)
         }
     }
+
+    /// takes half of an even number of servers for a majority
+    "half-of-four" {
+        case: "generated",
+        look: "Half of the servers are no majority. The other half can elect a leader that lacks the entry.",
+        hints: [
+            "How many of four servers must have an entry?",
+            "An even number of values has two in the middle, and you take the larger.",
+            "Count the servers that have the entry. Twice that must be more than all servers.",
+        ],
+        fn on_confirmed(&self, committed: usize, term: Term, log: &[Entry], agreed: &[usize]) -> usize {
+            let mut sorted = agreed.to_vec();
+            sorted.sort_unstable();
+            let held = sorted[sorted.len() / 2];
+            if held > committed && log[held - 1].term == term { held } else { committed }
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! When an entry is committed; the rest of the cluster is in `../raft`.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

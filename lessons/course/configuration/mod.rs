@@ -1,5 +1,6 @@
 //! A setting that reaches eight servers in stages, and is taken back if it harms them.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;

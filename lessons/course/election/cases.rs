@@ -3,18 +3,18 @@
 use super::*;
 
 /// What a list of actions comes to: the answers, what was on disk before the first of them, and what is there in the end.
-struct Result {
-    answers: Vec<bool>,
-    at_answer: Promise,
-    end: Promise,
+pub(super) struct Result {
+    pub(super) answers: Vec<bool>,
+    pub(super) at_answer: Promise,
+    pub(super) end: Promise,
 }
 
 impl Result {
-    fn says_yes(&self) -> bool {
+    pub(super) fn says_yes(&self) -> bool {
         !self.answers.is_empty() && self.answers.iter().all(|yes| *yes)
     }
 
-    fn of(acts: &[Act], promise: Promise) -> Self {
+    pub(super) fn of(acts: &[Act], promise: Promise) -> Self {
         let mut result = Self { answers: Vec::new(), at_answer: promise, end: promise };
         for act in acts {
             match act {

@@ -5,6 +5,7 @@
 //! part, [`Election`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

@@ -1,5 +1,6 @@
 //! Six members that probe each other and spread what they think, as in SWIM.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;

@@ -112,4 +112,19 @@ mistakes! {
             if healthy(servers).len() < servers.len() / 2 { (0..servers.len()).collect() } else { healthy(servers) }
         }
     }
+
+    /// leaves a server out after one failed probe
+    "ignores-thresholds" {
+        case: "generated",
+        look: "A server is healthy until `FALL` probes in a row have failed. If `usable` looks at the streak, one lost probe takes it out.",
+        hints: [
+            "Which field says whether a server counts as healthy?",
+            "`on_probe` has applied the thresholds already.",
+            "Let `usable` read only `healthy`.",
+        ],
+        fn usable(&self, servers: &[Health]) -> Vec<usize> {
+            let strict = |health: &Health| Health { healthy: health.healthy && health.streak == 0, ..*health };
+            Right.usable(&servers.iter().map(strict).collect::<Vec<_>>())
+        }
+    }
 }

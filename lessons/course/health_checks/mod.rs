@@ -1,6 +1,7 @@
 //! Probes decide which servers of the [shop](crate::worlds::shop) get requests.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

@@ -6,8 +6,8 @@ mistakes! {
     /// hedges after the mean latency
     "mean" {
         case: "percentile",
-        look: "The delay must be the 95th of 100 sorted latencies, which is at position 94. A mean or a maximum follows the \
-               few slow calls, and a position too far picks one of them.",
+        look: "The delay is the smallest latency that 95 % of all calls do not exceed. Each call counts, also if another took as long. \
+               Of 100 sorted latencies, it is the one at position 94.",
         hints: [
             "How many of the latencies may be longer than the delay?",
             "Positions are counted from 0, and a list can have a single entry.",

@@ -1,6 +1,7 @@
 //! The gateway of the [shop](crate::worlds::shop) sends a slow call to a second server, within a budget.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

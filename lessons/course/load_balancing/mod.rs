@@ -1,6 +1,7 @@
 //! The better of two random servers, at the gateway of the [shop](crate::worlds::shop).
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

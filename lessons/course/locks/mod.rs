@@ -1,5 +1,6 @@
 //! A lock that expires, and a storage that refuses its former holders.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;

@@ -4,7 +4,7 @@ use super::world::CLIENTS;
 use super::*;
 
 /// A till with the memory that the part itself keeps: how it is kept is the part's own business.
-struct Counter<'a> {
+pub(super) struct Counter<'a> {
     part: &'a dyn Delivery,
     memory: Memory,
     taken: u64,
@@ -12,7 +12,7 @@ struct Counter<'a> {
 
 impl<'a> Counter<'a> {
     /// A till that has got these requests before, each a client and a number.
-    fn after(part: &'a dyn Delivery, requests: &[(u32, u64)]) -> Self {
+    pub(super) fn after(part: &'a dyn Delivery, requests: &[(u32, u64)]) -> Self {
         let mut till = Self { part, memory: Memory::new(), taken: 0 };
         for (client, number) in requests {
             till.gets(*client, *number);
@@ -21,7 +21,7 @@ impl<'a> Counter<'a> {
     }
 
     /// A request arrives.
-    fn gets(&mut self, client: u32, number: u64) -> Decision {
+    pub(super) fn gets(&mut self, client: u32, number: u64) -> Decision {
         let request = Request { number, coin: number * 100 + u64::from(client) };
         let decision = self.part.on_request(&self.memory, NodeId(client), request);
         if decision == Decision::Take {

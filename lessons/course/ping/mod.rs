@@ -4,6 +4,7 @@
 //! late, and the till may crash. What the two do about it is the lesson's part, [`Delivery`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

@@ -1,5 +1,6 @@
 //! One value on three replicas, read and written by quorums.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;

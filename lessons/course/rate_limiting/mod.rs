@@ -1,6 +1,7 @@
 //! A token bucket for each caller, at the gateway of the [shop](crate::worlds::shop).
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 

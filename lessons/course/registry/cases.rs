@@ -67,11 +67,6 @@ fn choices(part: &dyn Discovery, cases: &mut Cases<'_>) {
         let known = |(address, tenant, service, silent)| Known { instance: instance(address, tenant, service), silent };
         instances.iter().copied().map(known).collect()
     };
-    let told = |list: &[Known]| {
-        let silent = |known: &Known| if known.silent { " (silent)" } else { "" };
-        let names: Vec<String> = list.iter().map(|known| format!("{:?}{}", known.instance, silent(known))).collect();
-        format!("A shop wants to pay, and its list is [{}]", names.join(", "))
-    };
     let picked = "the instance that it calls";
     let mut pick = |case, instances: &[(u32, u64, Service, bool)], right: Option<usize>| {
         let list = known(instances);
@@ -101,4 +96,11 @@ fn choices(part: &dyn Discovery, cases: &mut Cases<'_>) {
     };
     let each = |calls: &Vec<Instance>| calls.iter().collect::<OrderedSet<_>>().len() == 3;
     cases.accept("takes-turns", given, "three calls in a row", "one to each instance", yours, each);
+}
+
+/// A list as the beginning of a case.
+pub(super) fn told(list: &[Known]) -> String {
+    let silent = |known: &Known| if known.silent { " (silent)" } else { "" };
+    let names: Vec<String> = list.iter().map(|known| format!("{:?}{}", known.instance, silent(known))).collect();
+    format!("A shop wants to pay, and its list is [{}]", names.join(", "))
 }

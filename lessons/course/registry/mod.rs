@@ -5,6 +5,7 @@
 //! lesson's part, [`Discovery`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

@@ -1,5 +1,6 @@
 //! A log with a leader, replicas in sync and a high watermark, as in Kafka.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;
@@ -30,7 +31,7 @@ exercise! {
         fn is_in_sync(&self, follower: &Follower, watermark: i64, now: Millis) -> bool;
 
         /// At the leader: the new high watermark, which is how many records are acknowledged. `ends` has the end of each replica in
-        /// sync, the leader's first. None is below the old watermark.
+        /// sync, the leader's first. None is below the old watermark, which stays if fewer than `MIN_IN_SYNC` are in sync.
         fn advance(&self, watermark: i64, ends: &[i64]) -> i64;
 
         /// At the controller: the leader has failed. `in_sync` says for each follower whether it was in sync. Returns the position

@@ -6,7 +6,7 @@ use std::fmt;
 
 /// What a service does when it is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Partner {
+pub(super) enum Partner {
     Agrees,
     Refuses,
     /// It does its step, and its answers are lost, but for the one after the shop has noted that it is silent.
@@ -19,12 +19,12 @@ enum Partner {
 const ENOUGH: usize = 12;
 
 /// The way of an order.
-struct Way {
+pub(super) struct Way {
     did: String,
     /// Whether the services ended as they should, and no step was ever in force whose earlier steps were undone.
-    right: bool,
+    pub(super) right: bool,
     /// Whether a step was asked for after one was undone.
-    turned_twice: bool,
+    pub(super) turned_twice: bool,
 }
 
 impl fmt::Debug for Way {
@@ -34,7 +34,7 @@ impl fmt::Debug for Way {
 }
 
 /// Follows an order from the first step to its end.
-fn follow(part: &dyn Shopkeeper, services: [Partner; 3]) -> Way {
+pub(super) fn follow(part: &dyn Shopkeeper, services: [Partner; 3]) -> Way {
     let (mut log, mut did, mut in_force, mut right) = (Vec::new(), Vec::new(), [false; 3], true);
     let mut turned_twice = false;
     for _ in 0..ENOUGH {
@@ -83,7 +83,7 @@ const ORDERS: &[(&str, &str, [Partner; 3])] = &[
     ("silence-is-no-yes", "The courier refuses, and its answer is lost", [Agrees, Agrees, RefusesSilently]),
 ];
 
-const DOES: &str = "what the shop does for the order";
+pub(super) const DOES: &str = "what the shop does for the order";
 
 /// All cases, in the order in which the lesson needs them.
 pub(super) fn cases(part: &dyn Shopkeeper, cases: &mut Cases<'_>) {

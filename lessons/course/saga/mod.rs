@@ -5,6 +5,7 @@
 //! its own books. What comes next, and what is written and sent in which order, is the lesson's part, [`Shopkeeper`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

@@ -1,5 +1,6 @@
 //! Consistent hashing for a fleet of caches.
 
+mod generated;
 mod mistakes;
 mod reference;
 mod world;
@@ -21,7 +22,7 @@ exercise! {
         /// The server that owns a key with this hash: that of the first point at or after the hash. After the last point comes the first.
         fn owner(&self, ring: &[Point], hash: i64) -> i64;
 
-        /// The servers for so many copies of the key: the owner, and then the next other servers on the ring, in that order.
+        /// The servers for so many copies of the key, at least one: the owner, and then the next other servers on the ring, in that order.
         /// If there are too few servers, all of them.
         fn replicas(&self, ring: &[Point], hash: i64, copies: i64) -> Vec<i64>;
     }

@@ -6,15 +6,15 @@ use Phase::{Cancel, Confirm, Try};
 use std::panic::{self, AssertUnwindSafe};
 
 /// A house with few places and one order, and what the part has stored about it.
-struct House<'a> {
-    part: &'a dyn Reservation,
-    places: Places,
-    row: Option<Row>,
+pub(super) struct House<'a> {
+    pub(super) part: &'a dyn Reservation,
+    pub(super) places: Places,
+    pub(super) row: Option<Row>,
 }
 
 impl House<'_> {
     /// The house gets a call. Whether it could.
-    fn gets(&mut self, phase: Phase, wanted: i64) -> bool {
+    pub(super) fn gets(&mut self, phase: Phase, wanted: i64) -> bool {
         match phase {
             Try => return self.part.on_try(&mut self.places, &mut self.row, wanted),
             Confirm => self.part.on_confirm(&mut self.places, &mut self.row, wanted),

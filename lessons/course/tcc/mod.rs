@@ -5,6 +5,7 @@
 //! lesson's part, [`Reservation`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

@@ -5,6 +5,7 @@
 //! meanwhile. Who says and writes what, and in which order, is the lesson's part, [`Commitment`].
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

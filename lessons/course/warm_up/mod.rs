@@ -4,6 +4,7 @@
 //! functions of the lesson's part, [`WarmUp`], meets one of these faults, in a run of a few events.
 
 mod cases;
+mod generated;
 mod mistakes;
 mod reference;
 pub(crate) mod world;

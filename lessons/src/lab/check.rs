@@ -1,6 +1,8 @@
 //! `check`, `watch`: one failing thing at a time.
 
 use super::{Chosen, Exit, Lab, Result, text};
+use crate::bridge::Defect;
+use crate::cases;
 use crate::checks::Failure;
 use crate::job::Trial;
 use crate::language::Language;
@@ -17,30 +19,44 @@ const GLANCE: Duration = Duration::from_millis(200);
 
 impl Lab<'_> {
     pub(super) fn check(&mut self, named: Option<&str>) -> Result {
-        let chosen = self.choose(named)?;
+        let mut chosen = self.choose(named)?;
+        self.follow_plan(&mut chosen)?;
         let mut worker = self.worker(&chosen, YOURS)?;
         let answer: String = self.prepare(&chosen)?.into_iter().map(|source| source.text).collect();
         self.note(&chosen, |standing| standing.tried(&answer))?;
         let page = self.page(&chosen, "report.html");
         // The page of an earlier failure must not pass for that of this one.
         let _ = fs::remove_file(&page);
-        let run = |trial: Trial| worker.trial(Trial { page: trial.cases.is_empty().then(|| page.clone()), ..trial });
+        let mut run =
+            |trial: Trial| worker.trial(Trial { page: trial.cases.is_empty().then(|| page.clone()), ..trial });
         let passed = |check: &Check, ran: &str| {
-            let ran = text::faint(&format!("({ran})"));
+            let ran = text::faint(&format!("({})", self.dictionary.recognised(ran)));
             self.say(format!("  {} {} {ran}", text::good("ok  "), self.worded(&chosen, &check.asks)));
         };
-        if let Some(failure) = chosen.run_checks(run, passed)? {
+        if let Some(failure) = chosen.run_checks(&mut run, passed)? {
             self.say(format!("  {} {}\n", text::bad("fail"), self.worded(&chosen, &failure.check.asks)));
             self.tell(&chosen, &failure, &page);
-            if let Some(advice) = &failure.advice {
+            // An answer that throws or hangs has ended no run.
+            let is_run = failure.broke.as_ref().is_some_and(|broke| broke.again.is_some() || failure.check.every_order);
+            let input = is_run.then(|| chosen.find_input(&failure, &mut run)).flatten();
+            if let Some(input) = &input {
+                self.say(self.tr("This is the smallest input for which your answer is wrong:") + "\n");
+                self.tell(&chosen, input, &page);
+            }
+            // A mistake that is known by its input is more certain than one that is guessed from a property.
+            let advised = input.as_ref().filter(|input| input.advice.is_some()).unwrap_or(&failure);
+            if let Some(advice) = &advised.advice {
                 self.say(text::wrap(&self.worded(&chosen, &advice.look)));
+            }
+            if failure.is_case() {
+                self.tell_harm(&chosen, chosen.find_harm(&failure, run), &page);
             }
             self.say(self.fill(
                 "Change {1} and run `faultlab lab check`. Stuck? `faultlab lab hint`.",
                 &[&self.places(&chosen)],
             ));
-            self.note(&chosen, |standing| standing.stands_at(failure.name()))?;
-            let is_unknown = failure.broke.is_none_or(|broke| broke.what == crate::bridge::Defect::ENDLESS);
+            self.note(&chosen, |standing| standing.stands_at(advised.name()))?;
+            let is_unknown = failure.broke.is_none_or(|broke| broke.what == Defect::ENDLESS);
             return Ok(if is_unknown { Exit::Unknown } else { Exit::Failed });
         }
         self.note(&chosen, |standing| {
@@ -48,6 +64,10 @@ impl Lab<'_> {
             standing.stands_at("");
         })?;
         self.say(format!("\n{} {}\n", text::good(&self.tr("All checks pass.")), self.afterwards(&chosen)));
+        if let Some(demo) = &chosen.syllabus.demo {
+            let folder = format!("demos/{demo}");
+            self.say(text::wrap(&self.fill("A whole program in Go uses this pattern: {1} in Faultlab's repository. Its README shows it fail, and survive.", &[&folder])));
+        }
         self.say_next()?;
         Ok(Exit::Passed)
     }
@@ -63,13 +83,34 @@ impl Lab<'_> {
 
     /// Tells what broke.
     fn tell(&self, chosen: &Chosen, failure: &Failure<'_>, page: &Path) {
-        let Some(broke) = &failure.broke else { return self.say("The run was stopped, and nothing is known of it.\n") };
+        let Some(broke) = &failure.broke else {
+            return self.say(self.tr("The run was stopped, and nothing is known of it.") + "\n");
+        };
         if failure.is_case() {
-            let story = chosen.language().unwrap_or(Language::Rust).values(&broke.story);
+            let story = chosen.values_in(chosen.language().unwrap_or(Language::Rust), &broke.story);
+            let story = cases::translated(&story, &self.dictionary);
             return self.say(text::wrap(&chosen.respell(&story)));
         }
         self.say(broke.story.trim_end());
-        if let Some(version) = &broke.again {
+        self.offer_run(chosen, failure, page);
+    }
+
+    /// Tells what an answer that a case has refused does in the cluster.
+    fn tell_harm(&self, chosen: &Chosen, harm: Option<Failure<'_>>, page: &Path) {
+        let Some(harm) = harm else { return };
+        let title = chosen.scenario(&harm.check.scenario).ok().and_then(|it| Some(self.tr(it.get("title")?.as_str()?)));
+        let broken = harm.broke.as_ref().map_or("", |broke| &broke.what);
+        let text = self.fill(
+            "In the cluster, your answer breaks `{1}` in this scenario: {2}",
+            &[broken, &title.unwrap_or_default()],
+        );
+        self.say(text::wrap(&text).trim_end());
+        self.offer_run(chosen, &harm, page);
+    }
+
+    /// Says how to look at the run that has failed.
+    fn offer_run(&self, chosen: &Chosen, failure: &Failure<'_>, page: &Path) {
+        if let Some((version, broke)) = failure.again().zip(failure.broke.as_ref()) {
             let whose = if version == YOURS { String::new() } else { format!(" --as {version}") };
             let (lesson, scenario, seed) = (chosen.name(), &failure.check.scenario, broke.seed);
             let command = format!("faultlab lab run {lesson} {scenario}{whose} --seed {seed}");
@@ -116,5 +157,5 @@ impl Lab<'_> {
 
 /// When an exercise was saved last.
 fn saved(chosen: &Chosen) -> Option<SystemTime> {
-    chosen.answers.iter().filter_map(|answer| fs::metadata(&answer.path).and_then(|file| file.modified()).ok()).max()
+    chosen.files().filter_map(|path| fs::metadata(path).and_then(|file| file.modified()).ok()).max()
 }

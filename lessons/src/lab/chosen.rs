@@ -2,6 +2,7 @@
 
 use super::{Lab, Result, is_clone};
 use crate::bridge::Source;
+use crate::exercises::FOLDER;
 use crate::folder::Folder;
 use crate::language::Language;
 use crate::{ALL, Lesson};
@@ -11,9 +12,11 @@ use std::path::PathBuf;
 
 /// A lesson, and the reader's files for it.
 pub(super) struct Chosen {
-    folder: Folder,
+    pub(super) folder: Folder,
     /// One for each exercise that it runs. Empty until the reader has chosen a language.
     pub(super) answers: Vec<Answer>,
+    /// The file in which the reader chooses the defences of a project. It may not exist.
+    pub(super) plan: Option<PathBuf>,
 }
 
 /// The file of an exercise. It may not exist yet.
@@ -32,6 +35,11 @@ impl Deref for Chosen {
 }
 
 impl Chosen {
+    /// The reader's files for it.
+    pub(super) fn files(&self) -> impl Iterator<Item = &PathBuf> {
+        self.plan.iter().filter(|plan| plan.exists()).chain(self.answers.iter().map(|answer| &answer.path))
+    }
+
     /// The language of its first answer.
     pub(super) fn language(&self) -> Option<Language> {
         self.answers.first().map(|answer| answer.language)
@@ -58,7 +66,10 @@ impl Lab<'_> {
             Some(Answer { lesson, language, path: self.exercises.path(lesson, language) })
         };
         let answers = lesson.exercises().into_iter().map(answer).collect::<Option<_>>().unwrap_or_default();
-        Ok(Chosen { folder: Folder::open(self.files, lesson)?, answers })
+        let folder = Folder::open(self.files, lesson)?;
+        let plan =
+            folder.syllabus.plan.as_ref().map(|_| self.root.join(FOLDER).join(lesson.name()).with_extension("toml"));
+        Ok(Chosen { folder, answers, plan })
     }
 
     /// `--language`, or that of the answer that is there, or the one used last.
@@ -66,7 +77,9 @@ impl Lab<'_> {
         let noted = Language::named(&self.progress.of(lesson.name()).language);
         let saved = |language| fs::metadata(self.exercises.path(lesson, language)).and_then(|it| it.modified()).ok();
         let present = Language::ALL.into_iter().filter(|language| saved(*language).is_some());
-        let present = present.max_by_key(|language| (Some(*language) == noted, saved(*language)));
+        let present = present.max_by_key(|language| {
+            (Some(*language) == noted, self.exercises.is_written(lesson, *language), saved(*language))
+        });
         let earlier = || self.exercises.earlier(lesson).map(|_| Language::Rust);
         let last = self.progress.language.as_deref().and_then(Language::named);
         self.language.or(present).or_else(earlier).or(noted).or(last).or(is_clone(&self.root).then_some(Language::Rust))
@@ -93,6 +106,6 @@ impl Lab<'_> {
 
     /// The files that the reader edits.
     pub(super) fn places(&self, chosen: &Chosen) -> String {
-        chosen.answers.iter().map(|answer| self.shown(&answer.path)).collect::<Vec<_>>().join(", ")
+        chosen.files().map(|path| self.shown(path)).collect::<Vec<_>>().join(", ")
     }
 }

@@ -1,11 +1,14 @@
 //! `grade`: checks answers under new seeds.
 
+use super::chosen::Answer;
 use super::{Chosen, Exit, Lab, Result, text};
+use crate::exercises;
 use crate::grade::Grade;
 use crate::graph::Graph;
 use crate::part::YOURS;
 use faultlab_check::Verdict;
 use faultlab_search::explore::parallel;
+use std::collections::BTreeSet;
 
 /// What to grade, and how to say it.
 #[derive(clap::Args)]
@@ -30,6 +33,9 @@ impl Lab<'_> {
             names.extend(Graph::read(self.files)?.lessons.iter().map(|folder| folder.name().to_owned()));
         }
         let chosen = names.iter().map(|name| self.choose(Some(name))).collect::<Result<Vec<_>>>()?;
+        if arguments.version == YOURS {
+            self.name_files(&chosen)?;
+        }
         if arguments.csv {
             self.say("lesson,verdict,score,safety,liveness,cost,runs,note");
         }
@@ -42,6 +48,26 @@ impl Lab<'_> {
             Ok(())
         })?;
         Ok(worst)
+    }
+
+    /// Says which files are graded.
+    ///
+    /// # Errors
+    /// If answers lie where the command runs, and would be passed over.
+    fn name_files(&self, chosen: &[Chosen]) -> Result<()> {
+        let folder = self.root.join(exercises::FOLDER);
+        if self.here != folder && exercises::has_answers(&self.here) {
+            return Err(format!(
+                "the answers in this folder would not be graded: move them to {}",
+                self.here.join(exercises::FOLDER).display()
+            ));
+        }
+        let files = chosen.iter().flat_map(Chosen::files).filter(|path| path.exists());
+        let files: BTreeSet<String> = files.map(|path| self.shown(path)).collect();
+        if !files.is_empty() {
+            self.console.note(self.fill("Grading {1}", &[&Vec::from_iter(files).join(", ")]));
+        }
+        Ok(())
     }
 
     /// Notes the grade of a lesson and prints it.
@@ -59,6 +85,29 @@ impl Lab<'_> {
 }
 
 fn grade(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
+    if version != YOURS {
+        return grade_version(lab, chosen, version);
+    }
+    // A new file would be made and graded in the place of a missing one.
+    let is_missing = |answer: &&Answer| !answer.path.exists() && lab.exercises.earlier(answer.lesson).is_none();
+    let missing = chosen.answers.iter().find(is_missing);
+    let mut planned = lab.choose(Some(chosen.name()))?;
+    let ready = match missing {
+        Some(answer) => Err(format!("there is no answer: {} is missing", lab.shown(&answer.path))),
+        None => lab.follow_plan(&mut planned),
+    };
+    let mut grade = ready.map_or_else(|why| Ok(failed(chosen, &why)), |()| grade_version(lab, &planned, YOURS))?;
+    grade.files = chosen.files().filter(|path| path.exists()).map(|path| lab.shown(path)).collect();
+    Ok(grade)
+}
+
+fn failed(chosen: &Chosen, why: &str) -> Grade {
+    let mut grade = Grade::new(chosen.name());
+    grade.spoil(Verdict::Fail, why);
+    grade
+}
+
+fn grade_version(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
     match lab.worker(chosen, version) {
         Ok(worker) if worker.has_hosts() => {
             // It has compiled the answer for the others.
@@ -66,11 +115,7 @@ fn grade(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
             grade_side_by_side(lab, chosen, version)
         }
         Ok(mut worker) => chosen.grade(version, |trial| worker.trial(trial)),
-        Err(why) => {
-            let mut grade = Grade::new(chosen.name());
-            grade.spoil(Verdict::Fail, &why);
-            Ok(grade)
-        }
+        Err(why) => Ok(failed(chosen, &why)),
     }
 }
 

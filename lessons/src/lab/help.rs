@@ -41,22 +41,16 @@ impl Lab<'_> {
         }
         if !self.progress.of(chosen.name()).passed {
             if !give_up {
-                return Err(
-                    "your answer has not passed yet: `faultlab lab hint` helps, `--give-up` shows it all the same"
-                        .into(),
-                );
+                return Err(self.tr(
+                    "your answer has not passed yet: `faultlab lab hint` helps, `--give-up` shows it all the same",
+                ));
             }
             self.note(&chosen, |standing| standing.gave_up = true)?;
         }
         let language = chosen.language().unwrap_or(Language::Rust);
         match chosen.solution(language) {
             Some(functions) => self.say(functions),
-            None => {
-                if language != Language::Rust {
-                    self.say("This lesson has its solution only in Rust:\n");
-                }
-                self.say(region::solution(&chosen.text("reference.rs")?));
-            }
+            None => self.say(region::solution(&chosen.text("reference.rs")?)),
         }
         Ok(Exit::Passed)
     }
@@ -81,7 +75,7 @@ impl Lab<'_> {
         let fresh = self.exercises.fresh(chosen.lesson, answer.language)?;
         fs::copy(&answer.path, &old).map_err(|error| format!("{copy} cannot be written: {error}"))?;
         exercises::write(&answer.path, &fresh)?;
-        self.say(format!("{file} is as it was; what you had written is in {copy}."));
+        self.say(self.fill("{1} is as it was; what you had written is in {2}.", &[&file, &copy]));
         Ok(Exit::Passed)
     }
 

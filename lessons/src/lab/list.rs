@@ -22,13 +22,15 @@ impl Lab<'_> {
         for folder in self.followed(&graph) {
             let syllabus = &folder.syllabus;
             if topic.replace(syllabus.topic) != Some(syllabus.topic) {
-                self.say(text::strong(&format!("{:?}", syllabus.topic)));
+                self.say(text::strong(&self.tr(&format!("{:?}", syllabus.topic))));
             }
             let standing = self.progress.of(folder.name());
+            // The three words have one width in Chinese.
+            let padded = |word: String| if word.is_ascii() { format!("{word:6}") } else { word };
             let state = match (standing.passed, standing.attempts) {
-                (true, _) => text::good("passed"),
-                (_, 0) => text::faint("new   "),
-                _ => text::strong("begun "),
+                (true, _) => text::good(&self.tr("passed")),
+                (_, 0) => text::faint(&padded(self.tr("new"))),
+                _ => text::strong(&padded(self.tr("begun"))),
             };
             self.say(format!(
                 "  {:<18} {state}  {:>3} min  {}",
@@ -38,9 +40,13 @@ impl Lab<'_> {
             ));
         }
         match &self.progress.path {
-            Some(path) => self.say(format!("\nThis is the path {path}. `faultlab lab list all` has all lessons.")),
-            None => self.say(format!("\nPaths, for `faultlab lab list PATH`: {paths}")),
+            Some(path) => self.say(format!(
+                "\n{}",
+                self.fill("This is the path {1}. `faultlab lab list all` has all lessons.", &[path])
+            )),
+            None => self.say(format!("\n{}", self.fill("Paths, for `faultlab lab list PATH`: {1}", &[&paths]))),
         }
+        self.say(self.tr("To test a whole node of your own: `faultlab glomers --help`"));
         self.say_next()?;
         Ok(Exit::Passed)
     }

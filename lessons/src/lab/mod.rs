@@ -7,8 +7,10 @@ mod check;
 mod chosen;
 mod experiment;
 mod grade;
+mod handout;
 mod help;
 mod list;
+mod plan;
 mod process;
 mod quiz;
 mod rust;
@@ -44,7 +46,7 @@ struct Arguments {
     /// The language of your answer; the lab remembers it
     #[arg(long, global = true, value_enum, ignore_case = true)]
     language: Option<Language>,
-    /// The language of the texts and hints: `en` or `zh-CN` [default: the variable FAULTLAB_LANG, or `en`]
+    /// The language of the texts and hints: `en` or `zh-CN`; the lab remembers it [default: the variable FAULTLAB_LANG, or `en`]
     #[arg(long, global = true, value_name = "LANG", value_parser = locale)]
     lang: Option<Locale>,
 }
@@ -167,18 +169,24 @@ fn is_clone(folder: &Path) -> bool {
 }
 
 impl<'a> Lab<'a> {
-    /// The reader works in the nearest folder that is a clone or has progress. If there is none, work begins here.
+    /// The reader works in the nearest folder that is a clone, or has progress or answers. If there is none, work begins here.
     fn open(here: &Path, files: &'a Files, console: &'a Console, arguments: &Arguments) -> Result<Self> {
-        let is_root =
-            |folder: &&Path| is_clone(folder) || folder.join(exercises::FOLDER).join(progress::FILE).is_file();
+        let is_root = |folder: &&Path| {
+            let own = folder.join(exercises::FOLDER);
+            is_clone(folder) || own.join(progress::FILE).is_file() || exercises::has_answers(&own)
+        };
         let root = here.ancestors().find(is_root).unwrap_or(here).to_path_buf();
         let progress = Progress::read(&root.join(if is_clone(&root) { "lessons" } else { exercises::FOLDER }));
-        let progress = progress.map_err(|error| format!("your progress cannot be read: {error}"))?;
-        let exercises = Exercises::new(&root, files);
-        let dictionary = match Locale::chosen(arguments.lang)? {
+        let mut progress = progress.map_err(|error| format!("your progress cannot be read: {error}"))?;
+        if let Some(locale) = arguments.lang {
+            progress.lang = (locale == Locale::Chinese).then(|| "zh-CN".to_owned());
+        }
+        let remembered = progress.lang.as_deref().and_then(|tag| tag.parse().ok()).unwrap_or_default();
+        let dictionary = match Locale::chosen_or(arguments.lang, remembered)? {
             Locale::Chinese => Dictionary::read((console.chinese)().iter().map(String::as_str)),
             _ => Dictionary::default(),
         };
+        let exercises = Exercises::new(&root, files).translated_by(dictionary.clone());
         let language = arguments.language;
         Ok(Self { here: here.to_path_buf(), root, files, console, exercises, progress, language, dictionary })
     }

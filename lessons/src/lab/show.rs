@@ -24,7 +24,10 @@ pub(super) struct Arguments {
 
 impl Lab<'_> {
     pub(super) fn show(&mut self, arguments: &Arguments) -> Result {
-        let chosen = self.choose(arguments.lesson.as_deref())?;
+        let mut chosen = self.choose(arguments.lesson.as_deref())?;
+        if arguments.version == YOURS {
+            self.follow_plan(&mut chosen)?;
+        }
         let Some(name) = &arguments.scenario else {
             let scenarios = chosen.scenarios();
             self.say(format!("Scenarios: {}", scenarios.join(", ")));
@@ -46,7 +49,7 @@ impl Lab<'_> {
         let showing = Showing { scene, seed: arguments.seed, page: Some(page.clone()) };
         let shown = self.worker(&chosen, version)?.show(showing)?;
         self.say(shown.text.trim_end());
-        self.console.note(format!("\nLook at it: {} in a browser", self.shown(&page)));
+        self.console.note(format!("\n{}", self.fill("Look at it: {1} in a browser", &[&self.shown(&page)])));
         Ok(match shown.verdict {
             Verdict::Pass => Exit::Passed,
             Verdict::Fail => Exit::Failed,

@@ -9,6 +9,9 @@ const GO: Language = Language::Go;
 pub(super) const KEYWORDS: &str =
     "append case chan default defer fallthrough func go goto import interface len map package range select switch var";
 
+/// Lets an editor treat the folder of the answers as Go code. The lab compiles elsewhere, with the Go that is installed.
+pub(crate) const MODULE: &str = "module exercises\n\ngo 1.21\n";
+
 /// An optional enum without data needs no pointer: it has a constant for none.
 fn plain(shape: Shape) -> Option<&'static Enum> {
     match shape {
@@ -76,7 +79,7 @@ fn used(interface: &Interface) -> Vec<Shape> {
     shapes.into_iter().map(inner).collect()
 }
 
-pub(super) fn stub(interface: &Interface, intro: &str) -> Stub {
+pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     let comment = |sign: &str, text: &str| GO.comment(sign, text, interface);
     let used = used(interface);
     let optional: Vec<Shape> =
@@ -90,13 +93,17 @@ pub(super) fn stub(interface: &Interface, intro: &str) -> Stub {
     for definition in interface.definitions {
         let Field { name, shape, .. } = definition.field;
         types += &comment("//", &described(&definition.field));
+        let name = GO.constant(name);
         let word = if shape.is_object() { "var" } else { "const" };
         types +=
             &definition.value.map_or("\n".into(), |value| format!("{word} {name} = {}\n\n", literal(&value(), shape)));
     }
     let fields = |fields: &[Field]| -> String {
-        let line =
-            |it: &Field| format!("{}\t{} {}\n", comment("\t//", &described(it)), GO.field(&it.key()), kind(it.shape));
+        let line = |it: &Field| {
+            // gofmt would align the types of fields that no comment separates.
+            let doc = if it.doc.is_empty() { "The value that goes with its kind.".to_owned() } else { described(it) };
+            format!("{}\t{} {}\n", comment("\t//", &doc), GO.field(&it.key()), kind(it.shape))
+        };
         fields.iter().map(line).collect()
     };
     for shape in interface.types() {

@@ -69,12 +69,12 @@ fn class(name: &str, fields: &[(String, String, String)]) -> String {
 }
 
 /// Whether a function may change the fields of a value of this type.
-fn is_changed(shape: Shape, interface: &Interface) -> bool {
+fn is_changed(shape: Shape, interface: &Exercise) -> bool {
     let mut arguments = interface.functions.iter().flat_map(|function| function.arguments);
     arguments.any(|argument| matches!(argument.shape, Shape::Changed(inner) if *inner == shape))
 }
 
-fn declaration(shape: Shape, interface: &Interface) -> String {
+fn declaration(shape: Shape, interface: &Exercise) -> String {
     let comment = |depth: usize, text: &str| JAVA.comment(&format!("{}//", "    ".repeat(depth)), text, interface);
     let member = |field: &Field| (comment(2, &described(field)), kind(field.shape), JAVA.field(&field.key()));
     match shape {
@@ -128,7 +128,7 @@ fn declaration(shape: Shape, interface: &Interface) -> String {
     }
 }
 
-pub(super) fn stub(interface: &Interface, intro: &str, class: &str) -> Stub {
+pub(super) fn stub(interface: &Exercise, intro: &str, class: &str) -> Stub {
     let comment = |text: &str| JAVA.comment("    //", text, interface);
     let head = format!("{}\nimport java.util.*;\n\nclass {class} {{\n", JAVA.comment("//", intro, interface));
     let mut types = String::new();

@@ -37,10 +37,11 @@ fn literal(value: &Value, shape: Shape) -> String {
     }
 }
 
-fn declaration(shape: Shape, interface: &Interface) -> String {
+fn declaration(shape: Shape, interface: &Exercise) -> String {
     let comment = |text: &str| JS.comment(" *", text, interface);
+    let tr = |text: &str| interface.dictionary.recognised(text);
     let property = |field: &Field, name: String| {
-        comment(&format!("@property {{{}}} {name} {}", kind(field.shape), described(field)))
+        comment(&format!("@property {{{}}} {name} {}", kind(field.shape), tr(&described(field))))
     };
     match shape {
         Shape::Struct(record) => {
@@ -48,8 +49,11 @@ fn declaration(shape: Shape, interface: &Interface) -> String {
             format!("/**\n{} * @typedef {{object}} {}\n{fields} */\n\n", comment(record.doc), record.name)
         }
         Shape::Enum(choice) => {
-            let variants: String =
-                choice.variants.iter().map(|it| comment(&format!("- \"{}\": {}", it.name, variant_doc(it)))).collect();
+            let variants: String = choice
+                .variants
+                .iter()
+                .map(|it| comment(&format!("- \"{}\": {}", it.name, tr(&variant_doc(it)))))
+                .collect();
             let names =
                 choice.variants.iter().map(|variant| format!("\"{}\"", variant.name)).collect::<Vec<_>>().join(" | ");
             let (doc, name) = (comment(&enum_doc(choice)), choice.name);
@@ -64,7 +68,7 @@ fn declaration(shape: Shape, interface: &Interface) -> String {
     }
 }
 
-pub(super) fn stub(interface: &Interface, intro: &str) -> Stub {
+pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     let comment = |sign: &str, text: &str| JS.comment(sign, text, interface);
     let mut types = String::new();
     for definition in interface.definitions {

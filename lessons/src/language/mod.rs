@@ -8,9 +8,13 @@ mod javascript;
 mod prose;
 mod python;
 
+pub(crate) use go::MODULE as GO_MODULE;
+
 use crate::Lesson;
 use crate::bridge::{Field, Interface, Shape};
+use faultlab_render::text::{Dictionary, broken};
 use serde_json::{Map, Value};
+use std::ops::Deref;
 
 /// A language in which exercises can be answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -57,6 +61,20 @@ impl Stub {
     }
 }
 
+/// An exercise, with what translates its comments.
+struct Exercise<'a> {
+    interface: &'static Interface,
+    dictionary: &'a Dictionary,
+}
+
+impl Deref for Exercise<'_> {
+    type Target = Interface;
+
+    fn deref(&self) -> &Interface {
+        self.interface
+    }
+}
+
 impl Language {
     /// All of them.
     pub const ALL: [Self; 5] = [Self::Go, Self::Java, Self::Python, Self::JavaScript, Self::Rust];
@@ -89,11 +107,16 @@ impl Language {
 
     /// The stub of a lesson's exercise. Rust has none: its exercise is made from the reference.
     pub fn stub(self, lesson: &Lesson) -> Option<Stub> {
-        let interface = lesson.part?.interface();
-        let intro = format!(
-            "Your answer to the lesson {}. Fill in the functions at the end, and run `faultlab lab check`.\n\
-             They must be pure: no global variables, no clock, no random numbers.",
-            lesson.name()
+        self.translated_stub(lesson, &Dictionary::default())
+    }
+
+    /// The same with translated comments.
+    pub(crate) fn translated_stub(self, lesson: &Lesson, dictionary: &Dictionary) -> Option<Stub> {
+        let interface = &Exercise { interface: lesson.part?.interface(), dictionary };
+        let intro = dictionary.fill(
+            "Your answer to the lesson {1}. Fill in the functions at the end, and run `faultlab lab check`. They must be pure: \
+             no global variables, no clock, no random numbers.",
+            &[lesson.name()],
         );
         match self {
             Self::Go => Some(go::stub(interface, &intro)),
@@ -118,6 +141,11 @@ impl Language {
     /// How it spells a function.
     pub fn function(self, name: &str) -> String {
         if self == Self::Go { camel_case(name, true) } else { self.argument(name) }
+    }
+
+    /// How it spells a constant.
+    fn constant(self, name: &str) -> String {
+        if self == Self::Go { camel_case(&name.to_lowercase(), true) } else { name.to_owned() }
     }
 
     /// How it spells a field.
@@ -158,16 +186,10 @@ impl Language {
     }
 
     /// A comment with this sign before each line.
-    fn comment(self, sign: &str, text: &str, interface: &Interface) -> String {
-        let mut out = String::new();
-        let mut line = sign.to_owned();
-        for word in self.respell(text, &[interface]).split_whitespace() {
-            if line.len() + word.len() >= 110 {
-                out += &(std::mem::replace(&mut line, sign.to_owned()) + "\n");
-            }
-            line = line + " " + word;
-        }
-        if line == sign { out } else { out + &line + "\n" }
+    fn comment(self, sign: &str, text: &str, exercise: &Exercise) -> String {
+        let text = self.respell(&exercise.dictionary.recognised(text), &[exercise.interface]);
+        let text = broken(&text.split_whitespace().collect::<Vec<_>>().join(" "), "", 109 - sign.len());
+        text.lines().flat_map(|line| [sign, " ", line, "\n"]).collect()
     }
 }
 
@@ -261,8 +283,8 @@ fn enum_doc(choice: &crate::bridge::Enum) -> String {
 }
 
 /// What is said of all functions, if anything, as a paragraph of comments.
-fn preface(language: Language, sign: &str, interface: &Interface) -> String {
-    let text = language.comment(sign, interface.doc.trim_start().trim_start_matches("The missing part."), interface);
+fn preface(language: Language, sign: &str, exercise: &Exercise) -> String {
+    let text = language.comment(sign, exercise.doc.trim_start().trim_start_matches("The missing part."), exercise);
     if text.is_empty() { text } else { text + "\n" }
 }
 

@@ -22,6 +22,7 @@ impl Language {
         if self == Self::Rust {
             return text.to_owned();
         }
+        let text = text.replace("Ok(())", self.nothing());
         let mut out = String::new();
         // For each open parenthesis, whether it belongs to a `Some`.
         let mut open = Vec::new();
@@ -42,6 +43,19 @@ impl Language {
         ["is", "be"]
             .iter()
             .fold(out, |out, verb| out.replace(&format!("{verb} None"), &format!("{verb} {}", self.nothing())))
+    }
+
+    /// Respells the fields of structs that Rust has printed as `Server { in_flight: 1 }`.
+    pub(crate) fn fields(self, text: &str, types: &[Shape]) -> String {
+        let records =
+            types.iter().filter_map(|shape| if let Shape::Struct(record) = shape { Some(record) } else { None });
+        let respelled = |text: String, name: &str| {
+            let with = |text: String, before| {
+                text.replace(&format!("{before} {name}: "), &format!("{before} {}: ", self.field(name)))
+            };
+            ['{', ','].into_iter().fold(text, with)
+        };
+        records.flat_map(|record| record.fields).map(|field| field.name).fold(text.to_owned(), respelled)
     }
 
     fn code(self, code: &str, interfaces: &[&Interface], types: &[Shape]) -> String {
@@ -69,7 +83,9 @@ impl Language {
                 _ => None,
             })
         });
+        let mut definitions = interfaces.iter().flat_map(|interface| interface.definitions);
         match name {
+            _ if definitions.any(|it| it.value.is_some() && it.field.name == name) => self.constant(name),
             "None" => self.nothing().to_owned(),
             "true" | "false" if self == Self::Python => super::camel_case(name, true),
             _ if is_argument && !follows_dot => self.argument(name),

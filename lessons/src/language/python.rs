@@ -37,7 +37,7 @@ fn literal(value: &Value, shape: Shape) -> String {
     }
 }
 
-fn declaration(shape: Shape, interface: &Interface) -> String {
+fn declaration(shape: Shape, interface: &Exercise) -> String {
     let comment = |sign: &str, text: &str| PYTHON.comment(sign, text, interface);
     let field = |field: &Field, kind: String| {
         format!("{}    {}: {kind}\n", comment("    #", &described(field)), PYTHON.field(&field.key()))
@@ -73,7 +73,7 @@ fn declaration(shape: Shape, interface: &Interface) -> String {
     }
 }
 
-pub(super) fn stub(interface: &Interface, intro: &str) -> Stub {
+pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     let comment = |text: &str| PYTHON.comment("#", text, interface);
     let mut types = String::new();
     let constant = |definition: &crate::bridge::Definition| {

@@ -8,6 +8,7 @@ use faultlab_lessons::language::Language::{self, Go, Java, JavaScript, Python};
 use faultlab_lessons::part::{REFERENCE, YOURS};
 use std::fs;
 use std::path::PathBuf;
+use std::process::Command;
 
 const OTHERS: [Language; 4] = [Go, Java, Python, JavaScript];
 
@@ -59,12 +60,14 @@ fn digests(folder: &Folder, version: &str) -> Vec<String> {
 #[ignore = "needs Go, Java, Python and Node.js"]
 fn solutions_pass_the_cases_and_give_the_digests_of_the_reference() {
     for folder in exercises() {
-        let solutions: Vec<_> = OTHERS.into_iter().filter_map(|it| Some((it, folder.solution(it)?))).collect();
-        let required = ["warm-up", "rate-limiting", "breaker"].contains(&folder.name());
-        assert!(!required || solutions.len() == OTHERS.len(), "{} lacks a solution", folder.name());
-        let reference = if solutions.is_empty() { Vec::new() } else { digests(&folder, REFERENCE) };
-        for (language, functions) in solutions {
+        let reference = digests(&folder, REFERENCE);
+        for language in OTHERS {
+            let functions = folder.solution(language).unwrap_or_else(|| panic!("{} in {language:?}", folder.name()));
             let (place, file) = answered("solution", &folder, language, &functions);
+            if language == Go {
+                let changes = Command::new("gofmt").arg("-d").arg(&file).output().unwrap().stdout;
+                assert_eq!(String::from_utf8_lossy(&changes), "", "{}", folder.name());
+            }
             let source = Source::new(language, "answer", fs::read_to_string(&file).unwrap());
             let program = faultlab_lessons::lab::launch(folder.lesson, &source, &file, &place.join("out"));
             let program = program.unwrap_or_else(|error| panic!("{} in {language:?}: {error}", folder.name()));

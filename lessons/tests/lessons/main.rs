@@ -3,6 +3,7 @@
 
 mod answers;
 mod compiled;
+mod feedback;
 mod languages;
 mod parts;
 mod progress;

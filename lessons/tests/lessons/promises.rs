@@ -4,6 +4,7 @@ use crate::{exercises, lessons};
 use faultlab_check::Verdict;
 use faultlab_lessons::cases::Cases;
 use faultlab_lessons::folder::Folder;
+use faultlab_lessons::generated::GENERATED;
 use faultlab_lessons::job::Broke;
 use faultlab_lessons::part::REFERENCE;
 use faultlab_lessons::syllabus::Check;
@@ -53,7 +54,9 @@ fn mistakes_are_refused_where_they_say_and_get_their_advice() {
         assert!(mistakes.len() >= 5, "{}: fewer than five mistakes", folder.name());
         for mistake in mistakes {
             let mut miss = |what: String| missed.push(format!("{} {}: {what}", folder.name(), mistake.name));
-            let case = first_failure(&folder, mistake.name, true);
+            // Generated inputs come last, so a run may find the mistake before them.
+            let is_found_earlier = |(_, broke): &(_, Broke)| broke.what == GENERATED && mistake.case.is_none();
+            let case = first_failure(&folder, mistake.name, true).filter(|case| !is_found_earlier(case));
             if case.as_ref().map(|(_, broke)| broke.what.as_str()) != mistake.case {
                 miss(format!("its first case is {:?}", case.as_ref().map(|(_, broke)| (&broke.what, &broke.story))));
             }

@@ -54,12 +54,12 @@ fn may_pass(&self, breaker: &mut Breaker, now: LocalTime) -> bool {
     }
 }
 
-// right: compares a tenth of the requests
+// wrong generated: compares a tenth of the requests
 fn may_retry(&self, requests: u64, retries: u64) -> bool {
     retries < requests / 10
 }
 
-// right: looks at what the share would be with this retry
+// wrong generated: looks at what the share would be with this retry
 fn may_retry(&self, requests: u64, retries: u64) -> bool {
     (retries + 1) * 10 <= requests
 }

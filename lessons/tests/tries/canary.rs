@@ -1,4 +1,4 @@
-// right: computes rates in whole percent
+// wrong generated: computes rates in whole percent
 fn judge(&self, canary: &Counts, stable: &Counts) -> Decision {
     let rate = |counts: &Counts| 100 * counts.errors / counts.requests;
     match canary.requests {

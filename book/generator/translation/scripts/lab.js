@@ -34,10 +34,12 @@ function choices(folder) {
 
 /** @param {string} folder @returns {Text[]} */
 function cases(folder) {
+  // A project has no exercise of its own.
+  if (!fs.existsSync(join(ROOT, COURSE, folder, 'generated.rs'))) return [];
   const own = `${COURSE}/${folder}/cases.rs`;
   // A short lesson has its cases in one function.
   const code = fs.existsSync(join(ROOT, own)) ? read(own) : /^fn cases\([^]*?^\}/m.exec(read(`${COURSE}/${folder}/mod.rs`))?.[0] ?? '';
-  return stringsOf(code).filter((string) => !string.text.includes('{') || isDistinct(string));
+  return [...stringsOf(code), ...stringsOf(read(`${COURSE}/${folder}/generated.rs`))].filter((string) => !string.text.includes('{') || isDistinct(string));
 }
 
 /** The comments of the exercise on a lesson's page. The exercise in JavaScript has the same. @param {string} html */

@@ -32,7 +32,7 @@ export function stringsOf(source, withSingleWords = false) {
     const before = code.slice(code.lastIndexOf(';', index) + 1, index);
     const isForDevelopers = /(?:assert\w*!|panic!|unreachable!)\(|\.expect\(\s*$/.test(before);
     if (isForDevelopers || !/[a-z]{2}/.test(string) || !(withSingleWords || string.includes(' '))) return [];
-    return [{ ...(/(?:format!\(|write!\(\s*f,)\s*$/.test(before) ? formOf(string) : { text: string }), before }];
+    return [{ ...(/(?:format(?:_args)?!\(|write!\(\s*f,)\s*$/.test(before) ? formOf(string) : { text: string }), before }];
   });
 }
 

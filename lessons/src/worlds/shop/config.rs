@@ -153,7 +153,8 @@ impl Config {
             }
         }
         let parts: Vec<&dyn AnyPart> = self.policies.iter().filter_map(|name| Lesson::named(name)?.part).collect();
-        if self.version != REFERENCE && parts.iter().all(|part| part.find(&self.version).is_none()) {
+        if self.version != REFERENCE && !parts.is_empty() && parts.iter().all(|part| part.find(&self.version).is_none())
+        {
             let known: Vec<&str> = parts.iter().flat_map(|part| part.names()).collect();
             problems.push(unknown_version(&self.version, &known));
         }

@@ -1,0 +1,28 @@
+//! Any number of validators, and votes that repeat and contradict each other.
+
+use super::*;
+
+pub(super) fn cases(part: &dyn Votes, cases: &mut Cases<'_>) {
+    cases.generated(500, &|input| {
+        let validators = input.int(1..=1_000);
+        same!(input, part.tolerated(validators));
+    });
+    cases.generated(500, &|input| {
+        let validators = input.int(1..=1_000);
+        same!(input, part.quorum(validators));
+    });
+    cases.generated(1_500, &|input| {
+        let quorum = input.int(1..=5);
+        let most = input.most(12);
+        let votes = input.list(0..=most, |input| Vote { voter: input.int(0..=6), block: input.one_of(&[70, 80, 0]) });
+        let yours = call!(input, part.decide(&votes, quorum));
+        // With too many liars, two blocks can have a quorum.
+        let has_quorum = |block: i64| {
+            let own: Vec<Vote> = votes.iter().copied().filter(|vote| vote.block == block).collect();
+            reference::Answer.decide(&own, quorum).is_some()
+        };
+        if !yours.is_some_and(has_quorum) {
+            input.equal("the result", reference::Answer.decide(&votes, quorum), yours);
+        }
+    });
+}
