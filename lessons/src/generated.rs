@@ -49,10 +49,14 @@ impl Input<'_> {
         number.min(most)
     }
 
-    /// A number of the range, which is often small.
+    /// A number of the range, which is often near its start, and sometimes zero.
     pub(crate) fn int(&mut self, range: RangeInclusive<i64>) -> i64 {
         let width = range.end().abs_diff(*range.start());
-        range.start() + self.draw(width, |stream, size| of_any_magnitude(stream, width.min(size))) as i64
+        let fresh = |stream: &mut Stream, size: u64| match range.contains(&0) && stream.below(16) == 0 {
+            true => range.start().unsigned_abs(),
+            false => of_any_magnitude(stream, width.min(size)),
+        };
+        range.start() + self.draw(width, fresh) as i64
     }
 
     /// A length or a position, of which all are equally likely.
@@ -78,9 +82,9 @@ impl Input<'_> {
         }
     }
 
-    /// What a clock shows: an hour after its start, or a date, which does not fit into 32 bits.
+    /// What a clock shows: its start, a time that soon gets another digit, or a date, which does not fit into 32 bits.
     pub(crate) fn time(&mut self) -> Millis {
-        self.one_of(&[3_600_000, 1_800_000_000_000])
+        self.one_of(&[0, 9_999, 1_800_000_000_000])
     }
 
     /// Calls `item` for so many items. A number before each says that it is there, so shrinking can take any of them out.

@@ -4,7 +4,7 @@ use super::*;
 
 pub(super) fn cases(part: &dyn Autoscaler, cases: &mut Cases<'_>) {
     cases.generated(1_000, &|input| {
-        let rate = input.int(0..=200) * input.one_of(&[1, 1, 1, 500]);
+        let rate = input.int(0..=100_000);
         same!(input, part.needed(rate));
     });
     cases.generated(1_000, &|input| {
@@ -12,6 +12,7 @@ pub(super) fn cases(part: &dyn Autoscaler, cases: &mut Cases<'_>) {
         let most = input.most(12);
         let mut ages = input.list(0..=most, |input| input.around(WINDOW, 1..=3 * WINDOW));
         ages.push(0);
+        ages.iter_mut().for_each(|age| *age = now.min(*age));
         ages.sort_unstable();
         ages.dedup();
         let need = |age: &Millis| Need { at: now - age, servers: input.int(FEWEST..=MOST) };

@@ -30,7 +30,7 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                 Late(_) => return,
                 Wait => {
                     // No sum of these is exactly the rest, at which a request may pass or not.
-                    let wait = input.one_of(&[5_001, 4_998, 3, 3_000, 600_000]);
+                    let wait = input.one_of(&[5_001, 4_998, 3, 3_000, 86_400_000]);
                     now = now + span(wait);
                     return input.given(format_args!("Then {wait} ms pass"));
                 }

@@ -14,7 +14,9 @@ pub(super) fn cases(part: &dyn Votes, cases: &mut Cases<'_>) {
     cases.generated(1_500, &|input| {
         let quorum = input.int(1..=5);
         let most = input.most(12);
-        let votes = input.list(0..=most, |input| Vote { voter: input.int(0..=6), block: input.one_of(&[70, 80, 0]) });
+        let voters = input.list(1..=6, |input| input.int(0..=99));
+        let blocks = input.list(1..=3, |input| input.int(0..=99));
+        let votes = input.list(0..=most, |input| Vote { voter: input.one_of(&voters), block: input.one_of(&blocks) });
         let yours = call!(input, part.decide(&votes, quorum));
         // With too many liars, two blocks can have a quorum.
         let has_quorum = |block: i64| {

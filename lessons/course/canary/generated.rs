@@ -5,13 +5,13 @@ use crate::generated::Input;
 
 pub(super) fn cases(part: &dyn Release, cases: &mut Cases<'_>) {
     cases.generated(25, &|input| {
-        let (first, percent) = (input.int(1..=1_000_000), input.count(0..=100) as i64);
+        let (first, percent) = (input.int(1..=5_000_000_000), input.count(0..=100) as i64);
         input.given(format_args!("Customers {first} to {} come at {percent} %", first + 99));
         let yours = (first..first + 100).filter(|customer| part.gets_canary(*customer, percent)).count();
         input.equal("the number of those who get the canary", percent, yours as i64);
     });
     cases.generated(700, &|input| {
-        let (customer, percent) = (input.int(1..=1_000_000), input.count(0..=99));
+        let (customer, percent) = (input.int(1..=5_000_000_000), input.count(0..=99));
         let later = input.count(percent + 1..=100);
         input.given(format_args!("Customer {customer} comes at {percent} %, and again at {later} %"));
         let loses = part.gets_canary(customer, percent as i64) && !part.gets_canary(customer, later as i64);
@@ -20,7 +20,7 @@ pub(super) fn cases(part: &dyn Release, cases: &mut Cases<'_>) {
     cases.generated(1_500, &|input| {
         let requests = |input: &mut Input| {
             let limit = input.one_of(&[FEWEST, ENOUGH]);
-            input.around(limit, 0..=1_000) * input.one_of(&[1, 1, 1, 1_000])
+            input.around(limit, 0..=1_000_000)
         };
         let (new, old) = (requests(input), requests(input));
         let stable = Counts { requests: old, errors: input.int(0..=old) };

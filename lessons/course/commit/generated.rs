@@ -4,7 +4,7 @@ use super::*;
 use crate::cases::Cases;
 
 pub(super) fn cases(part: &dyn Commit, cases: &mut Cases<'_>) {
-    cases.generated(2_000, &|input| {
+    cases.generated(1_200, &|input| {
         let mut term = input.int(1..=1_000) as Term;
         let mut command = 0;
         let most = input.most(12);

@@ -12,7 +12,7 @@ pub(super) fn cases(part: &dyn Locks, cases: &mut Cases<'_>) {
         input.repeat(1..=8, &mut |input| {
             if input.bool() && !grants.is_empty() {
                 let grant = grants.len() - input.int(0..=grants.len() as i64 - 1) as usize;
-                input.given(format_args!("Holder number {grant} releases the lock"));
+                input.given(format_args!("The token {} is released", grants[grant - 1].1));
                 reference::Answer.release(&mut right, grants[grant - 1].0);
                 return part.release(&mut yours, grants[grant - 1].1);
             }

@@ -9,7 +9,7 @@ pub(super) fn cases(part: &dyn Delivery, cases: &mut Cases<'_>) {
         let request = Request { number: input.int(1..=1_000_000) as u64, coin: input.int(1..=1 << 40) as u64 };
         same!(input, part.on_silence(request));
     });
-    cases.generated(700, &|input| {
+    cases.generated(400, &|input| {
         let [mut right, mut yours] = [&reference::Answer, part].map(|part| Counter::after(part, &[]));
         let mut taken = vec![Vec::new(); CLIENTS as usize];
         input.repeat(1..=8, &mut |input| {

@@ -6,7 +6,7 @@ pub(super) fn cases(part: &dyn Replication, cases: &mut Cases<'_>) {
     cases.generated(1_000, &|input| {
         let (watermark, now) = (input.int(0..=1 << 40), input.time());
         let end = input.around(watermark, 0..=1 << 41);
-        let follower = Follower { end, caught_up: now - input.around(LAG, 0..=3_600_000) };
+        let follower = Follower { end, caught_up: now - input.around(LAG, 0..=3_600_000).min(now) };
         same!(input, part.is_in_sync(&follower, watermark, now));
     });
     cases.generated(1_000, &|input| {

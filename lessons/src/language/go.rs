@@ -152,11 +152,42 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     Stub { head, types, functions, tail: String::new() }
 }
 
+/// Code without what stands in braces, comments and strings. Indentation does not tell what is inside a function.
+fn outside_braces(code: &str) -> String {
+    let (mut out, mut depth, mut rest) = (String::new(), 0, code);
+    while let Some(first) = rest.chars().next() {
+        let after = |start: usize, end: &str| rest[start..].find(end).map_or(rest.len(), |at| start + at + end.len());
+        let length = match first {
+            '/' if rest.starts_with("//") => rest.find('\n').unwrap_or(rest.len()),
+            '/' if rest.starts_with("/*") => after(2, "*/"),
+            '`' => after(1, "`"),
+            '"' | '\'' => {
+                let mut is_escaped = true;
+                let closes = |letter| {
+                    !std::mem::replace(&mut is_escaped, false) && {
+                        is_escaped = letter == '\\';
+                        letter == first
+                    }
+                };
+                rest.find(closes).map_or(rest.len(), |at| at + 1)
+            }
+            _ => {
+                depth += i32::from(first == '{') - i32::from(first == '}');
+                out.extend((depth == 0).then_some(first));
+                first.len_utf8()
+            }
+        };
+        rest = &rest[length..];
+    }
+    out
+}
+
 /// The names that `var` declares outside functions.
-fn globals(answer: &str) -> Vec<&str> {
+fn globals(answer: &str) -> Vec<String> {
     let mut names = Vec::new();
     let mut in_group = false;
-    for line in answer.lines() {
+    let outside = outside_braces(answer);
+    for line in outside.lines() {
         let declared =
             if in_group { line.strip_prefix('\t').or(line.strip_prefix("    ")) } else { line.strip_prefix("var ") };
         if line.starts_with("var (") || line.starts_with(')') {
@@ -166,7 +197,7 @@ fn globals(answer: &str) -> Vec<&str> {
         let mut rest = declared.unwrap_or_default();
         loop {
             let end = rest.find(|letter: char| !letter.is_alphanumeric() && letter != '_').unwrap_or(rest.len());
-            names.push(&rest[..end]);
+            names.push(rest[..end].to_owned());
             let Some(next) = rest[end..].strip_prefix(',') else { break };
             rest = next.trim_start();
         }

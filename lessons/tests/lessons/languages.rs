@@ -102,6 +102,7 @@ const MISBEHAVING: &[(Language, &str, &str, u8, &str)] = &[
     (Go, "", "println(now) // HERE\n\treturn true", 1, "prints"),
     (Go, "var count int // HERE", "count++\n\treturn count < 11", 1, "keeps state between calls in `count`"),
     (Go, "", "return 1 // HERE", 2, "cannot use 1"),
+    (Go, "// }", "_ = \"}\\\"}\"\nvar local []bool\nreturn local[now] // HERE", 1, "index out of range"),
     (Java, "", "while (true) {} // HERE", 4, "did not return"),
     (Java, "", "long zero = 0;\nreturn now / zero > 0; // HERE", 1, "ArithmeticException"),
     (Java, "", "System.out.print(now); // HERE\nreturn true;", 1, "prints"),
