@@ -76,9 +76,12 @@ impl Folder {
         let others = others.into_iter().filter(|check| !check.every_order && check.catches.is_empty());
         for check in named.into_iter().chain(others) {
             let Finding { verdict, ran, broke } = self.trial(check, YOURS, 0..check.seeds).and_then(&mut run).ok()?;
-            if verdict != Verdict::Pass {
-                // An answer that throws or hangs ends no run, and the reader has a mistake to mend first.
-                return (ran > 0 && broke.is_some()).then_some(Failure { check, broke, advice: None });
+            // An answer that throws or hangs ends no run, and the reader has a mistake to mend first.
+            if ran == 0 {
+                return None;
+            }
+            if verdict == Verdict::Fail {
+                return Some(Failure { check, broke, advice: None });
             }
         }
         None

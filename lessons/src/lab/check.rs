@@ -65,8 +65,12 @@ impl Lab<'_> {
         })?;
         self.say(format!("\n{} {}\n", text::good(&self.tr("All checks pass.")), self.afterwards(&chosen)));
         if let Some(demo) = &chosen.syllabus.demo {
-            let folder = format!("demos/{demo}");
-            self.say(text::wrap(&self.fill("A whole program in Go uses this pattern: {1} in Faultlab's repository. Its README shows it fail, and survive.", &[&folder])));
+            let pointer = self.fill(
+                "A whole program in Go uses this pattern: {1} in Faultlab's repository. Its README shows it fail, and \
+                 survive.",
+                &[&format!("demos/{demo}")],
+            );
+            self.say(text::wrap(&pointer));
         }
         self.say_next()?;
         Ok(Exit::Passed)

@@ -61,8 +61,13 @@ impl Lab<'_> {
             })?,
             None => self.next()?.unwrap_or(ALL[0]),
         };
+        // A lesson that runs the answers of others keeps the language that it was begun in, if they all exist in that.
+        let has_all = |language: &Language| {
+            lesson.part.is_none() && lesson.exercises().iter().all(|it| self.exercises.path(it, *language).exists())
+        };
+        let common = Language::named(&self.progress.of(lesson.name()).language).filter(has_all);
         let answer = |lesson| {
-            let language = self.language_of(lesson)?;
+            let language = self.language.or(common).or_else(|| self.language_of(lesson))?;
             Some(Answer { lesson, language, path: self.exercises.path(lesson, language) })
         };
         let answers = lesson.exercises().into_iter().map(answer).collect::<Option<_>>().unwrap_or_default();

@@ -5,10 +5,12 @@ use super::{Chosen, Exit, Lab, Result, text};
 use crate::exercises;
 use crate::grade::Grade;
 use crate::graph::Graph;
+use crate::language::Language;
 use crate::part::YOURS;
 use faultlab_check::Verdict;
 use faultlab_search::explore::parallel;
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 /// What to grade, and how to say it.
 #[derive(clap::Args)]
@@ -50,22 +52,34 @@ impl Lab<'_> {
         Ok(worst)
     }
 
-    /// Says which files are graded.
+    /// Says which files are graded, and which are not.
     ///
     /// # Errors
-    /// If answers lie where the command runs, and would be passed over.
+    /// If answers lie where the command runs and would be passed over, or if those of a folder above would be taken.
     fn name_files(&self, chosen: &[Chosen]) -> Result<()> {
-        let folder = self.root.join(exercises::FOLDER);
+        let (folder, own) = (self.root.join(exercises::FOLDER), self.here.join(exercises::FOLDER));
         if self.here != folder && exercises::has_answers(&self.here) {
+            return Err(format!("the answers in this folder would not be graded: move them to {}", own.display()));
+        }
+        if ![&self.root, &folder, &self.root.join("lessons")].contains(&&self.here) {
+            let (own, root) = (own.display(), self.root.display());
             return Err(format!(
-                "the answers in this folder would not be graded: move them to {}",
-                self.here.join(exercises::FOLDER).display()
+                "there are no answers in {own}: put them there, or run this in {root} to grade those there"
             ));
         }
-        let files = chosen.iter().flat_map(Chosen::files).filter(|path| path.exists());
-        let files: BTreeSet<String> = files.map(|path| self.shown(path)).collect();
-        if !files.is_empty() {
-            self.console.note(self.fill("Grading {1}", &[&Vec::from_iter(files).join(", ")]));
+        let listed = |paths: BTreeSet<PathBuf>| {
+            paths.iter().filter(|path| path.exists()).map(|path| self.shown(path)).collect::<Vec<_>>().join(", ")
+        };
+        let taken: BTreeSet<PathBuf> = chosen.iter().flat_map(Chosen::files).cloned().collect();
+        let lessons = chosen.iter().flat_map(|chosen| chosen.lesson.exercises());
+        let all = lessons.flat_map(|lesson| Language::ALL.map(|language| self.exercises.path(lesson, language)));
+        let others = listed(all.filter(|path| !taken.contains(path)).collect());
+        let taken = listed(taken);
+        if !taken.is_empty() {
+            self.console.note(self.fill("Grading {1}", &[&taken]));
+        }
+        if !others.is_empty() {
+            self.console.note(self.fill("Not graded: {1}. `--language` chooses among them.", &[&others]));
         }
         Ok(())
     }
@@ -94,6 +108,10 @@ fn grade(lab: &Lab<'_>, chosen: &Chosen, version: &str) -> Result<Grade> {
     let mut planned = lab.choose(Some(chosen.name()))?;
     let ready = match missing {
         Some(answer) => Err(format!("there is no answer: {} is missing", lab.shown(&answer.path))),
+        None if chosen.answers.is_empty() => {
+            let names: Vec<&str> = chosen.lesson.exercises().iter().map(|lesson| lesson.name()).collect();
+            Err(format!("there is no answer: {}/ needs a file for {}", exercises::FOLDER, names.join(", ")))
+        }
         None => lab.follow_plan(&mut planned),
     };
     let mut grade = ready.map_or_else(|why| Ok(failed(chosen, &why)), |()| grade_version(lab, &planned, YOURS))?;

@@ -25,12 +25,10 @@ impl Lab<'_> {
                 self.say(text::strong(&self.tr(&format!("{:?}", syllabus.topic))));
             }
             let standing = self.progress.of(folder.name());
-            // The three words have one width in Chinese.
-            let padded = |word: String| if word.is_ascii() { format!("{word:6}") } else { word };
             let state = match (standing.passed, standing.attempts) {
                 (true, _) => text::good(&self.tr("passed")),
-                (_, 0) => text::faint(&padded(self.tr("new"))),
-                _ => text::strong(&padded(self.tr("begun"))),
+                (_, 0) => text::faint(&text::padded(&self.tr("new"), 6)),
+                _ => text::strong(&text::padded(&self.tr("begun"), 6)),
             };
             self.say(format!(
                 "  {:<18} {state}  {:>3} min  {}",

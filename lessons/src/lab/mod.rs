@@ -234,6 +234,7 @@ impl<'a> Lab<'a> {
         self.progress.current = Some(chosen.name().to_owned());
         let language = chosen.language().map(|language| language.name().to_owned());
         self.progress.language = language.clone().or(self.progress.language.take());
+        let language = language.filter(|_| chosen.answers.iter().all(|it| Some(it.language) == chosen.language()));
         self.note_aside(chosen, |standing| {
             standing.language = language.unwrap_or_default();
             change(standing);

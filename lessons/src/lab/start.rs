@@ -22,12 +22,9 @@ impl Lab<'_> {
         self.say(text::wrap(&self.tr(&syllabus.story)));
         // In other languages the types are in the reader's own file.
         if let Some(declaration) = chosen.declaration().filter(|_| chosen.language() == Some(Language::Rust)) {
-            self.say(
-                text::strong(
-                    &self
-                        .fill("What you write, some {1} lines, and the types it needs", &[&syllabus.lines.to_string()]),
-                ) + "\n",
-            );
+            let lines = syllabus.lines.to_string();
+            let heading = self.fill("What you write, some {1} lines, and the types it needs", &[&lines]);
+            self.say(text::strong(&heading) + "\n");
             declaration.lines().for_each(|line| self.say(format!("  {line}").trim_end()));
             self.say("");
         }

@@ -100,6 +100,12 @@ pub(super) fn faint(text: &str) -> String {
     styled(Style::new().dimmed(), text)
 }
 
+/// A word with spaces up to so many columns. A Chinese character takes two.
+pub(super) fn padded(word: &str, columns: usize) -> String {
+    let width: usize = word.chars().map(|letter| if letter.is_ascii() { 1 } else { 2 }).sum();
+    word.to_owned() + &" ".repeat(columns.saturating_sub(width))
+}
+
 /// Breaks paragraphs into lines of at most 96 columns.
 pub(super) fn wrap(text: &str) -> String {
     let lines = |paragraph: &str| broken(&paragraph.split_whitespace().collect::<Vec<_>>().join(" "), "", 96) + "\n";

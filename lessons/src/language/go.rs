@@ -161,16 +161,7 @@ fn outside_braces(code: &str) -> String {
             '/' if rest.starts_with("//") => rest.find('\n').unwrap_or(rest.len()),
             '/' if rest.starts_with("/*") => after(2, "*/"),
             '`' => after(1, "`"),
-            '"' | '\'' => {
-                let mut is_escaped = true;
-                let closes = |letter| {
-                    !std::mem::replace(&mut is_escaped, false) && {
-                        is_escaped = letter == '\\';
-                        letter == first
-                    }
-                };
-                rest.find(closes).map_or(rest.len(), |at| at + 1)
-            }
+            '"' | '\'' => length_of_quoted(rest),
             _ => {
                 depth += i32::from(first == '{') - i32::from(first == '}');
                 out.extend((depth == 0).then_some(first));
@@ -180,6 +171,16 @@ fn outside_braces(code: &str) -> String {
         rest = &rest[length..];
     }
     out
+}
+
+/// How many bytes the string or the rune has that this code begins with.
+fn length_of_quoted(code: &str) -> usize {
+    let bytes = code.as_bytes();
+    let mut place = 1;
+    while place < bytes.len() && bytes[place] != bytes[0] {
+        place += if bytes[place] == b'\\' { 2 } else { 1 };
+    }
+    bytes.len().min(place + 1)
 }
 
 /// The names that `var` declares outside functions.

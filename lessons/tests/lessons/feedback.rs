@@ -70,6 +70,8 @@ fn a_grade_takes_the_nearest_answers_and_names_them() {
 
     let loose = teacher.join("students/second");
     fs::create_dir_all(&loose).unwrap();
+    let (code, _, notes) = lab(&loose, "grade quorums");
+    assert!(code == 2 && notes.contains("there are no answers in"), "{notes}");
     fs::copy(student.join("exercises/quorums.py"), loose.join("quorums.py")).unwrap();
     let (code, _, notes) = lab(&loose, "grade quorums");
     assert!(code == 2 && notes.contains("would not be graded"), "{notes}");

@@ -27,7 +27,7 @@ pub(super) fn list(all: &[Entry], words: &Dictionary) -> String {
     let [solved, count] = [all.len() - unsolved.len(), all.len()].map(|count| count.to_string());
     let _ = write!(out, "\n{}", words.fill("{1} of {2} are solved in this folder.", &[&solved, &count]));
     if let Some(next) = unsolved.first() {
-        let _ = write!(out, " {}", words.fill("Next: {1}", &[&format!("faultlab challenge start {next}")]));
+        let _ = write!(out, " {}", words.fill("Next: faultlab challenge start {1}", &[next]));
     }
     out + "\n"
 }

@@ -138,7 +138,10 @@ impl Dictionary {
         let fitting = self.forms.iter().filter_map(|(form, translation)| Some((values_in(form, text)?, translation)));
         let within_sentences = fitting.filter(|(values, _)| values.iter().all(|it| *it != text && !it.contains(". ")));
         let (values, translation) = within_sentences.min_by_key(|(values, _)| values.concat().len())?;
-        let values: Vec<String> = values.into_iter().map(|value| self.recognised(value)).collect();
+        let is_code = |number: usize| translation.contains(&format!("`{{{number}}}`"));
+        let value =
+            |(number, value): (usize, &str)| if is_code(number) { value.to_owned() } else { self.recognised(value) };
+        let values: Vec<String> = values.into_iter().enumerate().map(value).collect();
         Some(filled(translation, |number| values.get(number).map(String::as_str)))
     }
 }
