@@ -55,13 +55,15 @@ fn another_language_is_refused_with_the_choices() {
 
 #[test]
 #[ignore = "needs Python"]
-fn the_lab_gives_its_hints_in_chinese() {
+fn the_lab_gives_its_texts_in_chinese_and_remembers_that() {
     let place = Place::new();
     let started = place.run(&["lab", "start", "rate-limiting", "--language", "python", "--lang", "zh-CN"]);
     assert!(started.exits(code::VIOLATED).out.starts_with("限流"));
-    let hint = place.run(&["lab", "hint", "--lang", "zh-CN"]).exits(code::PASSED).out;
+    assert!(has_chinese(&place.read("exercises/rate-limiting.zh-CN.md")));
+    assert!(place.read("exercises/rate-limiting.py").contains("原地修改 `bucket`"));
+    let hint = place.run(&["lab", "hint"]).exits(code::PASSED).out;
     assert!(hint.lines().filter(|line| !line.is_empty()).all(has_chinese), "{hint}");
-    assert!(!has_chinese(&place.run(&["lab", "hint"]).out));
+    assert!(!has_chinese(&place.run(&["lab", "hint", "--lang", "en"]).out));
 }
 
 #[test]
