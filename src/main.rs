@@ -17,6 +17,12 @@ static CATALOGUE: &[u8] = deflated!("book/src/catalogue");
 /// The challenges of `faultlab challenge`.
 static CHALLENGES: &[u8] = deflated!("book/src/challenges");
 
+/// The track of `faultlab store`, and its reference.
+static STORE: &[u8] = deflated!("book/src/store");
+static REFERENCE_RAFT: &[u8] = deflated!("demos/raft/raft", without = "raft_test.go");
+static REFERENCE_KV: &[u8] = deflated!("demos/raft/kv", without = "store_test.go");
+static REFERENCE_SERVER: &str = include_str!("../demos/raft/server.go");
+
 /// The gettext files, for `--lang zh-CN`.
 static CHINESE: &[u8] = deflated!("po/zh-CN");
 
@@ -32,12 +38,21 @@ fn files(prefix: &str, deflated: &[u8]) -> Vec<(String, &'static str)> {
     std::iter::from_fn(|| Some((format!("{prefix}{}", parts.next()?), parts.next()?))).collect()
 }
 
+fn book() -> Vec<(String, &'static str)> {
+    let folders = [
+        ("", CATALOGUE),
+        ("challenges/", CHALLENGES),
+        ("store/", STORE),
+        ("store/reference/raft/", REFERENCE_RAFT),
+        ("store/reference/kv/", REFERENCE_KV),
+    ];
+    let server = ("store/reference/server.go".to_owned(), REFERENCE_SERVER);
+    folders.into_iter().flat_map(|(prefix, deflated)| files(prefix, deflated)).chain([server]).collect()
+}
+
 fn main() -> ExitCode {
     // Each real program is started through this executable, and need not wait until the files are inflated.
     faultlab::patterns::programs::init();
     faultlab::cli::carry([files("", SCENARIOS), files("process/", SERVERS)].concat());
-    faultlab::cli::main_with_book(
-        || [files("", CATALOGUE), files("challenges/", CHALLENGES)].concat(),
-        || files("", CHINESE),
-    )
+    faultlab::cli::main_with_book(book, || files("", CHINESE))
 }

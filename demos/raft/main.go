@@ -17,6 +17,7 @@ var (
 	heartbeat     = kit.Positive("heartbeat", 100*time.Millisecond, "the time between heartbeats")
 	election      = kit.Positive("election", time.Second, "the shortest election timeout")
 	snapshotEvery = flag.Uint64("snapshot-every", 10_000, "the entries between two snapshots")
+	trace         = flag.Bool("trace", false, "log the status lines for faultlab store")
 	checkFor      = kit.Positive("for", 4*time.Second, "how long the check begins new requests")
 
 	forgetVote = flag.Bool("forget-vote", false, "a mistake: a restart loses the server's vote")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 
 	"demos/kit"
@@ -38,13 +39,17 @@ func runServer(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return serve(ctx, listener, *folder, raft.Config{
+	config := raft.Config{
 		Self:            "http://" + cmp.Or(*self, *listen),
 		Members:         urls,
 		Heartbeat:       *heartbeat,
 		ElectionTimeout: *election,
 		SnapshotEvery:   *snapshotEvery,
-	})
+	}
+	if *trace {
+		config.Trace = os.Stderr
+	}
+	return serve(ctx, listener, *folder, config)
 }
 
 // serve runs one server until ctx ends or its disk fails.

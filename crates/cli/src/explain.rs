@@ -11,6 +11,7 @@ pub(super) mod search;
 use super::layout::wrapped;
 use super::output::{self, BOLD, Failure, styled};
 use super::{Exit, catalogue, faults, format, lab, limits};
+pub(super) use book::plain;
 use book::{Book, Entry};
 use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, former};
 use faultlab_render::text::{Dictionary, Locale};

@@ -49,6 +49,7 @@ mod run;
 mod schema;
 mod show;
 mod shrink;
+mod store;
 mod sweep;
 mod sweep_report;
 mod text;
@@ -117,6 +118,7 @@ enum Command {
     Compare(compare::Arguments),
     Lab(lab::Arguments),
     Challenge(challenge::Arguments),
+    Store(store::Arguments),
     Export(export::Arguments),
     Import(import::Arguments),
     New(new::Arguments),
@@ -193,6 +195,7 @@ pub fn main(build: Build) -> ExitCode {
             Command::Compare(arguments) => compare::run(&arguments),
             Command::Lab(arguments) => lab::run(&arguments),
             Command::Challenge(arguments) => challenge::run(&arguments),
+            Command::Store(arguments) => store::run(&arguments),
             Command::Export(arguments) => export::run(&arguments),
             Command::Import(arguments) => import::run(&arguments),
             Command::New(arguments) => new::run(&arguments),

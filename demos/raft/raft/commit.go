@@ -80,6 +80,7 @@ func (n *Node) commitThrough(index uint64) {
 			delete(n.proposals, n.commit)
 		}
 	}
+	n.trace()
 	if n.commit-n.snapshot.Index >= n.config.SnapshotEvery {
 		n.takeSnapshot()
 	}

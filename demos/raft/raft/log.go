@@ -51,4 +51,5 @@ func (n *Node) save(entries ...Entry) {
 	if n.err == nil {
 		n.halt(n.disk.append(State{Term: n.term, Vote: n.vote, Entries: entries}))
 	}
+	n.trace()
 }

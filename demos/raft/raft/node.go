@@ -12,6 +12,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -47,6 +48,7 @@ type Config struct {
 	ElectionTimeout time.Duration // such as 1 s; each wait is drawn from this to twice as much
 	SnapshotEvery   uint64        // how many entries lie between two snapshots
 	Client          *http.Client  // nil means http.DefaultClient
+	Trace           io.Writer     // gets a line with the whole log at each change; may be nil
 }
 
 func (c Config) validate() error {
@@ -95,6 +97,7 @@ type Node struct {
 	deadline    time.Time // when the election timeout ends
 	heardLeader time.Time
 	installed   int
+	traced      string // the last line for Config.Trace
 
 	// Only a leader has these.
 	followers []*follower
@@ -141,11 +144,13 @@ func (n *Node) become(role Role, term uint64) {
 	if role == n.role && term == n.term {
 		return
 	}
-	if term > n.term {
-		n.vote = ""
-	}
 	n.role = role
-	n.term = term
+	if term > n.term {
+		n.term = term
+		n.vote = ""
+	} else {
+		n.trace()
+	}
 	slog.Info("raft", "role", role, "term", term, "commit", n.commit, "server", n.config.Self)
 
 	// Whatever it began as a leader is over.

@@ -40,7 +40,7 @@ func open(t testing.TB, folder, self string, members []string, client *http.Clie
 	must(t, err)
 	t.Cleanup(func() { disk.Close() })
 	disk.UnsafeNoSync = true // These tests cut no power.
-	config := Config{self, members, 100 * time.Millisecond, time.Second, 8, client}
+	config := Config{self, members, 100 * time.Millisecond, time.Second, 8, client, nil}
 	n, err := New(config, disk, saved, &counter{})
 	must(t, err)
 	return n

@@ -35,6 +35,7 @@ func (n *Node) saveSnapshot(snapshot Snapshot) {
 		entries := n.log.after(snapshot.Index, len(n.log))
 		n.halt(n.disk.replace(State{n.term, n.vote, snapshot, entries}))
 	}
+	n.trace()
 }
 
 func (n *Node) onInstallSnapshot(request snapshotRequest) (appendReply, error) {

@@ -198,7 +198,7 @@ pub(super) fn words(text: &str) -> Vec<String> {
 }
 
 /// Markdown as one line for a terminal: without emphasis, addresses, and sentences whose numbers only the book's build knows.
-pub(super) fn plain(markdown: &str) -> String {
+pub(crate) fn plain(markdown: &str) -> String {
     let line = markdown.replace('\n', " ").replace("**", "");
     let mut text: String = line.split_inclusive(". ").filter(|sentence| !sentence.contains("{{")).collect();
     while let Some((before, rest)) = text.split_once("](") {

@@ -3,6 +3,7 @@
 use super::command::Command;
 use super::machines::file_mistake;
 use super::settings::{Config, Load, Timing};
+use super::store::Stage;
 use faultlab_core::engine::Span;
 use faultlab_history::judgement::{Consistency, MODELS, Request, Subject};
 use faultlab_scenario::{Mistake, help_for};
@@ -68,7 +69,11 @@ pub(crate) struct Service {
 pub(crate) struct Test {
     /// What it runs, once all services are ready. It fails by an exit status other than 0, or by a line
     /// `faultlab: always NAME false DETAIL`.
-    pub(super) command: Command,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) command: Option<Command>,
+    /// In place of `command`: the built-in test of the track that `faultlab store` runs, at this stage.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) store: Option<Stage>,
     /// How many run at the same time. With several they are test-1, test-2 and so on.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub(super) instances: u32,
@@ -201,7 +206,19 @@ impl Mistakes {
     }
 
     fn test(&mut self, test: &Test) {
-        self.command(&[TEST], "command", Some(&test.command));
+        self.command(&[TEST], "command", test.command.as_ref());
+        if test.command.is_none() && test.store.is_none() {
+            self.add(&[TEST], "the test has no `command`", "write such as command = \"python3 test.py\"");
+        }
+        let own_checks = [
+            ("command", test.command.is_some()),
+            ("finally", test.finally.is_some()),
+            ("model", test.model.is_some()),
+            ("load_only", test.load_only),
+        ];
+        for (key, _) in own_checks.into_iter().filter(|(_, is_given)| *is_given && test.store.is_some()) {
+            self.add(&[TEST, key], format!("`{key}` does not go together with `store`"), "leave one of them out");
+        }
         self.command(&[TEST], "finally", test.finally.as_ref());
         self.instances(&[TEST], test.instances);
         if let Some(model) = test.model.as_ref().filter(|model| Subject::named(model).is_none()) {
@@ -239,6 +256,9 @@ pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
             let help = "add [config.test] with a `command` that sends requests to the services";
             found.add(&["services"], "nothing uses these services", help);
         }
+    }
+    if config.store().is_some() && config.services.len() > 1 {
+        found.add(&[TEST, "store"], "a store is one service", "keep one service, and give it `instances`");
     }
     if config.services.is_empty() {
         found.add(&[TEST], "the test has no services to use", "add such as [config.services.shop] with a `command`");

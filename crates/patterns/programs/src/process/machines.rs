@@ -8,6 +8,7 @@ use super::application::{FINALLY, Service, TEST, Test, instance_names};
 use super::command::Command;
 use super::message::Directory;
 use super::settings::{Config, Timing};
+use super::store::USUAL_PORT;
 use faultlab_core::engine::NodeId;
 use faultlab_scenario::{SettingProblem, help_for, nearest};
 use schemars::JsonSchema;
@@ -155,6 +156,11 @@ impl Machines {
         };
         let fill_value = |(name, text): (&String, &String)| (name.clone(), fill(text));
         let mut env = usual_env(own, config);
+        if let Some(stage) = config.store() {
+            let address = |server: &Machine| format!("{}:{}", server.name, server.port.unwrap_or(USUAL_PORT));
+            let members: Vec<String> = self.directory.servers().map(|server| address(self.get(server))).collect();
+            env.extend(stage.variables(address(own), &members));
+        }
         env.extend(config.env.iter().chain(&own.env).map(fill_value));
         let limits = Limits {
             time: Duration::from_nanos(config.max_time.as_nanos()),
@@ -275,20 +281,21 @@ fn application(services: &BTreeMap<String, Service>, test: &Test) -> Vec<Machine
             restarts: service.restart,
         });
     }
-    let of_test = |name: String, service: &str, job, key, command: &Command| Machine {
+    let of_test = |name: String, service: &str, job, key, command: Option<&Command>| Machine {
         name,
         service: service.into(),
         job,
         table: path(&[TEST]),
         key,
-        command: command.words(),
+        command: command.map(Command::words).unwrap_or_default(),
         env: test.env.clone(),
         after: nodes_where(&|_| true),
         ..Machine::default()
     };
     let tests = instance_names(TEST, test.instances);
-    machines.extend(tests.map(|name| of_test(name, TEST, Job::Test, "command", &test.command)));
-    machines.extend(test.finally.iter().map(|check| of_test(FINALLY.into(), FINALLY, Job::Finally, FINALLY, check)));
+    machines.extend(tests.map(|name| of_test(name, TEST, Job::Test, "command", test.command.as_ref())));
+    machines
+        .extend(test.finally.iter().map(|check| of_test(FINALLY.into(), FINALLY, Job::Finally, FINALLY, Some(check))));
     machines
 }
 

@@ -7,7 +7,7 @@
 //!
 //! Reading order: `application` and `machines` (what each node runs), `message`, `node/` (programs, their connections and their tape),
 //! `workload/` (clients), `services` (those of Maelstrom), `wire/` (HTTP, RESP and PostgreSQL), `client/` (built-in drivers),
-//! `properties/`, `story/` (the explanation), `scenario/`.
+//! `properties/`, `store/` (the built-in test of a replicated store), `story/` (the explanation), `scenario/`.
 
 mod application;
 mod client;
@@ -22,6 +22,7 @@ mod scenario;
 mod segment;
 mod services;
 mod settings;
+mod store;
 mod story;
 mod wire;
 mod workload;
@@ -38,9 +39,10 @@ pub use workload::Kind;
 
 use faultlab_check::Monitor;
 use faultlab_core::engine::{Share, Span};
-use faultlab_core::sim::Cluster;
 use faultlab_core::sim::workload::{Pace, Workload};
-use faultlab_scenario::{Counter, Headline, Measure, Mistake, Pattern, SettingProblem, Tolerance};
+use faultlab_core::sim::{Cluster, World};
+use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::{Counter, Headline, Measure, Mistake, Narrator, Observer, Pattern, SettingProblem, Tolerance};
 use machines::Machines;
 use message::{Directory, Msg};
 use settings::{Config, Load};
@@ -122,6 +124,10 @@ impl Pattern for Nodes {
 
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         properties::monitors(config, load)
+    }
+
+    fn drawing(config: &Config, _: &Load, _: &World<Msg>) -> Option<Box<dyn Observer<Msg, Drawing>>> {
+        store::Story::new(config.store()?).map(Narrator::alone)
     }
 
     fn counters() -> &'static [Counter] {

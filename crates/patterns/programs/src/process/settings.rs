@@ -8,6 +8,7 @@
 use super::application::{Service, Test};
 use super::client;
 use super::machines::{self, Program};
+use super::store::Stage;
 use super::workload::{KeyDistribution, Kind, Topology};
 use faultlab_core::engine::{Bytes, Share, Span, SpanRange};
 use faultlab_core::sim::workload;
@@ -153,6 +154,11 @@ impl Config {
         !self.services.is_empty() || self.test.is_some()
     }
 
+    /// The stage, if the test is the built-in one of a store.
+    pub(super) fn store(&self) -> Option<Stage> {
+        self.test.as_ref()?.store
+    }
+
     /// Whether a program or a built-in client speaks for each client.
     pub(super) fn has_driver(&self) -> bool {
         !self.driver.is_empty() || self.client.is_some()
@@ -192,7 +198,7 @@ impl Config {
     /// The words of all its commands.
     pub(super) fn commands(&self) -> Vec<Vec<String>> {
         let of_services = self.services.values().flat_map(|service| service.setup.iter().chain([&service.command]));
-        let of_test = self.test.iter().flat_map(|test| [&test.command].into_iter().chain(&test.finally));
+        let of_test = self.test.iter().flat_map(|test| test.command.iter().chain(&test.finally));
         let others = self.program.iter().map(|program| &program.command);
         let short = [&self.command].into_iter().chain(others).chain([&self.driver]).filter(|words| !words.is_empty());
         short.cloned().chain(of_services.chain(of_test).map(|command| command.words())).collect()

@@ -33,7 +33,8 @@ pub(super) async fn ask(client: &Client, request: &Request) -> Result<Value, Err
 }
 
 async fn post(client: &Client, call: &str, body: Value) -> Result<Value, Error> {
-    let answer = http::send(client, "POST", &format!("/v3/kv/{call}"), &body.to_string()).await?;
+    let answer =
+        http::send(&client.socket, client.server, "POST", &format!("/v3/kv/{call}"), &body.to_string()).await?;
     // The gateway leaves out what is empty or false, so only the header shows that this is its answer.
     let body = serde_json::from_str::<Value>(&answer.body).ok();
     body.filter(|body| answer.status == 200 && body["header"].is_object()).ok_or_else(|| answer.into_error())

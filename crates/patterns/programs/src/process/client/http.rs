@@ -3,14 +3,15 @@
 use super::super::message::excerpt;
 use super::super::wire::http::{self, Body};
 use super::super::workload::{Function, Kind};
-use super::{Client, Error, Request, number_or_text, template};
+use super::{Client, Error, Request, Socket, number_or_text, template};
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
+use std::net::SocketAddrV4;
 
-pub(super) struct Answer {
-    pub(super) status: u16,
-    pub(super) body: String,
+pub(in super::super) struct Answer {
+    pub(in super::super) status: u16,
+    pub(in super::super) body: String,
     closes: bool,
 }
 
@@ -32,7 +33,9 @@ pub(super) fn parts(template: &str) -> Option<(&str, &str, &str)> {
 pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value, Error> {
     let template = client.settings.requests.get(request.name());
     let (method, path, body) = template.and_then(|it| parts(it)).expect("a scenario with others is refused");
-    let answer = send(client, method, &template::fill(path, request), &template::fill(body, request)).await?;
+    let answer =
+        send(&client.socket, client.server, method, &template::fill(path, request), &template::fill(body, request))
+            .await?;
     client.served.extend((200..300).contains(&answer.status).then(|| request.name().into()));
     match (answer.status, request.name(), client.kind) {
         (200..300, ..) if request.result().is_none() => Ok(Value::Null),
@@ -59,11 +62,17 @@ pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value,
     }
 }
 
-pub(super) async fn send(client: &Client, method: &str, path: &str, body: &str) -> Result<Answer, Error> {
-    if !client.socket.is_connected() {
-        client.socket.connect(client.server).await?;
+pub(in super::super) async fn send(
+    socket: &Socket,
+    server: SocketAddrV4,
+    method: &str,
+    path: &str,
+    body: &str,
+) -> Result<Answer, Error> {
+    if !socket.is_connected() || socket.peer() != Some(server) {
+        socket.connect(server).await?;
     }
-    let mut head = format!("{method} {path} HTTP/1.1\r\nHost: {}\r\n", client.server);
+    let mut head = format!("{method} {path} HTTP/1.1\r\nHost: {server}\r\n");
     if !body.is_empty() {
         let is_json = serde_json::from_str::<Value>(body).is_ok();
         head += if is_json { "Content-Type: application/json\r\n" } else { "Content-Type: text/plain\r\n" };
@@ -71,9 +80,9 @@ pub(super) async fn send(client: &Client, method: &str, path: &str, body: &str) 
     if !body.is_empty() || method != "GET" {
         head += &format!("Content-Length: {}\r\n", body.len());
     }
-    let answer = client.socket.exchange(format!("{head}\r\n{body}").as_bytes(), read).await?;
+    let answer = socket.exchange(format!("{head}\r\n{body}").as_bytes(), read).await?;
     if answer.closes {
-        client.socket.close();
+        socket.close();
     }
     Ok(answer)
 }

@@ -10,21 +10,21 @@
 //! A client is an `async` function, which each step of its node polls once.
 
 mod etcd;
-mod http;
+pub(super) mod http;
 mod resp;
 mod settings;
 mod socket;
 mod template;
 
 pub(super) use settings::{Settings, mistakes};
+pub(super) use socket::Socket;
 
 use super::message::{Directory, code, excerpt};
-use super::node::Plan;
+use super::node::{Plan, SUCCESS};
 use super::workload::Kind;
 use faultlab_core::engine::{NodeId, Span};
 use serde_json::{Value, json};
 use settings::Protocol;
-use socket::Socket;
 use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 use std::pin::Pin;
@@ -32,7 +32,7 @@ use std::task::{Context, Waker};
 use tether::{Clocks, Event, Program, Step, Trouble};
 
 /// The code of an error of Maelstrom's protocol, and its text.
-struct Error(i64, String);
+pub(super) struct Error(i64, String);
 
 impl Error {
     /// The request certainly had no effect.
@@ -43,6 +43,14 @@ impl Error {
     /// It may or may not have taken effect.
     fn unknown(text: impl Into<String>) -> Self {
         Self(code::CRASH, text.into())
+    }
+
+    pub(super) fn may_have_effect(&self) -> bool {
+        self.0 == code::CRASH
+    }
+
+    pub(super) fn into_text(self) -> String {
+        self.1
     }
 
     fn no_such_key() -> Self {
@@ -85,7 +93,7 @@ fn result_of(request: &str) -> Option<&'static str> {
 }
 
 /// Servers answer with the digits of the numbers that they were given.
-fn number_or_text(text: &str) -> Value {
+pub(super) fn number_or_text(text: &str) -> Value {
     text.parse::<i64>().ok().filter(|number| number.to_string() == text).map_or_else(|| text.into(), Value::from)
 }
 
@@ -181,7 +189,12 @@ pub(super) fn start(settings: &Settings, plan: &Plan, node: NodeId, seed: u64) -
         served: BTreeSet::new(),
         pointed: BTreeSet::new(),
     };
-    Box::new(Running { socket, client: Box::pin(client.serve()), is_terminated: false })
+    running(socket, client.serve())
+}
+
+/// A program that does this work with this socket, and then ends.
+pub(super) fn running(socket: Socket, work: impl Future<Output = ()> + Send + 'static) -> Box<dyn Program> {
+    Box::new(Running { socket, client: Box::pin(work), is_terminated: false })
 }
 
 impl Program for Running {
@@ -190,8 +203,10 @@ impl Program for Running {
             return Trouble::Ended("signal: SIGTERM".into()).into();
         }
         self.socket.begin_step(clocks.steady, line);
-        let _ = self.client.as_mut().poll(&mut Context::from_waker(Waker::noop()));
-        self.socket.end_step()
+        let has_ended = self.client.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready();
+        let mut step = self.socket.end_step();
+        step.trouble = has_ended.then(|| Trouble::Ended(SUCCESS.into()));
+        step
     }
 
     fn notify(&mut self, event: &Event) {

@@ -58,12 +58,12 @@ impl State {
 
 /// The client and its node share it.
 #[derive(Clone)]
-pub(super) struct Socket(Arc<Mutex<State>>);
+pub(in super::super) struct Socket(Arc<Mutex<State>>);
 
 /// The side of the node.
 impl Socket {
     /// After a restart the seed is another one, and so the ports are.
-    pub(super) fn new(address: Ipv4Addr, seed: u64) -> Self {
+    pub(in super::super) fn new(address: Ipv4Addr, seed: u64) -> Self {
         let local = SocketAddrV4::new(address, PORTS.start + (seed % PORTS.len() as u64) as u16);
         let state =
             State { local, connection: None, now: 0, deadline: 0, lines: VecDeque::new(), step: Step::default() };
@@ -114,12 +114,31 @@ impl Socket {
         lock(&self.0).step.output.push(line);
     }
 
+    pub(in super::super) fn log(&self, line: String) {
+        lock(&self.0).step.log.push(line);
+    }
+
+    /// Nanoseconds of the steady clock.
+    pub(in super::super) fn now(&self) -> u64 {
+        lock(&self.0).now
+    }
+
+    pub(in super::super) async fn sleep(&self, time: Span) {
+        let end = self.now() + time.as_nanos();
+        poll_fn(|_| {
+            let mut state = lock(&self.0);
+            state.step.wake = Some(end).filter(|end| state.now < *end);
+            if state.step.wake.is_some() { Poll::Pending } else { Poll::Ready(()) }
+        })
+        .await;
+    }
+
     pub(super) fn warn(&self, warning: String) {
         lock(&self.0).step.warnings.push(warning);
     }
 
     /// All waits from now on must end within this time.
-    pub(super) fn allow(&self, time: Span) {
+    pub(in super::super) fn allow(&self, time: Span) {
         let mut state = lock(&self.0);
         state.deadline = state.now.saturating_add(time.as_nanos());
     }
@@ -127,6 +146,10 @@ impl Socket {
     /// Whether there is a connection that can take a request. Bytes that nobody has asked for would pass for its answer.
     pub(super) fn is_connected(&self) -> bool {
         lock(&self.0).connection.as_ref().is_some_and(|it| it.is_open && it.end.is_none() && it.unread.is_empty())
+    }
+
+    pub(super) fn peer(&self) -> Option<SocketAddrV4> {
+        Some(lock(&self.0).connection.as_ref()?.peer)
     }
 
     pub(super) fn close(&self) {

@@ -20,7 +20,7 @@ const FIRST_BACKOFF: Span = Span::from_millis(100);
 const LONGEST_BACKOFF: Span = Span::from_secs(2);
 
 /// How a program ends that has succeeded.
-pub(super) const SUCCESS: &str = "exit status: 0";
+pub(in super::super) const SUCCESS: &str = "exit status: 0";
 
 /// The note of a reset whose choice of connections may be misspelt.
 pub(super) const NO_CONNECTION: &str = "has no connection with that `peer` and `port` to reset";

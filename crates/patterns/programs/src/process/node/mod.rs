@@ -22,7 +22,7 @@ mod tape;
 mod transport;
 
 pub(super) use finding::{LATER, finding};
-pub(super) use life::Phase;
+pub(super) use life::{Phase, SUCCESS};
 pub(super) use session::{LOST, Plan, STARTS_AGAIN, Seat, Session};
 #[doc(hidden)]
 pub use stop::{Cause, Stop};

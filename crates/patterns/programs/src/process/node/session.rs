@@ -2,7 +2,7 @@
 
 use super::super::machines::{Job, Machines};
 use super::super::settings::{Config, FileSystem, Load};
-use super::super::{client, consent};
+use super::super::{client, consent, store};
 use super::setup;
 use super::stop::Stop;
 use super::tape::{Entry, Tape, lock};
@@ -115,6 +115,9 @@ impl Session {
         let plan = &self.plan;
         if let Some(settings) = plan.config.client.as_ref().filter(|_| plan.machines.get(node).job == Job::Driver) {
             return Ok(client::start(settings, plan, node, seed));
+        }
+        if let Some(stage) = plan.config.store().filter(|_| plan.machines.get(node).job == Job::Test) {
+            return Ok(store::client::start(stage, plan, node, seed));
         }
         let mut start = plan.machines.start_of(node, &plan.config);
         start.machine.yields_after_logs = plan.awaits_logs;

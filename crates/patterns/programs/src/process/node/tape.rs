@@ -194,7 +194,7 @@ impl Tape {
     }
 
     /// The same for the last of its programs that has ended. Those before and after it had other things to say.
-    pub(super) fn last_words(&self, node: NodeId, steps: usize) -> Vec<String> {
+    pub(in super::super) fn last_words(&self, node: NodeId, steps: usize) -> Vec<String> {
         let entries = self.entries_of(node, steps);
         let own: Vec<&Step> = entries.iter().map(|entry| &*entry.step).collect();
         let Some(end) = own.iter().rposition(|step| step.trouble.is_some()) else { return Vec::new() };

@@ -23,17 +23,19 @@ mod witness;
 mod wording;
 
 pub(super) use answers::Answers;
-pub(super) use application::Application;
+pub(super) use application::{Application, remotes};
 pub(super) use logs::REPORTED;
 pub(super) use measures::MEASURES;
 pub(super) use operations::history;
 pub(super) use statements::{STATED, is_statement};
 pub(super) use witness::Failed;
 
+use super::application::Test;
 use super::machines::Job;
 use super::message::{Directory, Msg};
 use super::node::{Cause, Remote, Seat, Session, Stop};
 use super::settings::{Config, Load, Timing};
+use super::store;
 use super::workload::Client;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -72,6 +74,7 @@ const USUAL_START: Span = Span::from_millis(500);
 pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
     let conduct = Box::new(Conduct { traffic: Traffic::default(), is_application: config.is_application() });
     match &config.test {
+        Some(Test { store: Some(stage), .. }) => vec![conduct, Box::new(store::Checker::new(*stage))],
         Some(test) => vec![conduct, Box::new(Application::new(test))],
         None => {
             vec![conduct, Box::new(Answers::new(Directory::of(config, load), load)), Box::new(Statements::default())]

@@ -1,7 +1,7 @@
 //! The pattern as a catalogue has it, and the same for the candidates of a shrinker.
 
-use super::super::Nodes;
 use super::super::properties::{Answers, Application, Failed};
+use super::super::{Nodes, store};
 use super::file::{self, File};
 use super::overlaps::{self, Overlaps};
 use super::{Scenario, findings, refusals};
@@ -25,7 +25,7 @@ macro_rules! described_by_nodes {
 
         fn claims(&self) -> Vec<Property> {
             let common = Nodes.claims().into_iter().filter(|claim| !Answers::PROMISES.contains(claim));
-            common.chain(Answers::PROMISES).chain(Application::PROPERTIES).collect()
+            common.chain(Answers::PROMISES).chain(Application::PROPERTIES).chain(store::PROPERTIES).collect()
         }
     };
 }

@@ -10,6 +10,7 @@ mod operations;
 use super::message::{Directory, excerpt as shortened};
 use super::node::{Entry, Plan, STARTS_AGAIN, Tape};
 use super::properties::is_statement;
+use super::store::client::Note;
 use connections::Connection;
 use faultlab_core::engine::{NodeId, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
@@ -224,7 +225,8 @@ impl Story {
         for note in step.notes.iter().chain(refusals) {
             self.add(time, node, Kind::Incident, String::new(), note.clone());
         }
-        for line in step.log.iter().filter(|line| !line.is_empty() && !is_statement(line)) {
+        for line in step.log.iter().filter(|line| !line.is_empty() && !is_statement(line) && Note::read(line).is_none())
+        {
             let role = plan.config.role_in(line);
             let is_new = role.is_some_and(|role| self.roles.insert(entry.node, role) != Some(role));
             self.add(time, node, if is_new { Kind::Role } else { Kind::Log }, "logs: ".into(), line.clone());

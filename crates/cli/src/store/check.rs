@@ -1,0 +1,157 @@
+//! The runs of a stage: first its named scenarios, then its sweep.
+
+use super::project::{self, Project};
+use super::track::{Scenario, Stage, Track};
+use crate::layout::fact;
+use crate::numbers::count;
+use crate::output::{self, BAD, BOLD, Failure, GOOD, styled};
+use crate::{Exit, Result, consent, files, programs, progress, run};
+use faultlab_check::Verdict;
+use faultlab_ops::{self as ops, Limits, Loaded, Progress, Source};
+use faultlab_render::text::Dictionary;
+use faultlab_scenario::{AnyScenario, Class, Problem};
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::outcome::Outcome;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+/// The named scenarios have the first seeds, so a sweep takes others.
+const FIRST_RANDOM_SEED: u64 = 1_000;
+
+/// Each of its classes has faults.
+const MIX: &str = "faults=30,swarm=30,storm=30,zombies=10";
+
+pub(super) struct Checker<'a> {
+    pub(super) track: &'a Track,
+    pub(super) project: &'a Project,
+    pub(super) words: &'a Dictionary,
+    pub(super) shrinks: bool,
+}
+
+/// The runs that have passed, or the exit code after a failure has been told.
+pub(super) type Runs = std::result::Result<Vec<Outcome>, Exit>;
+
+impl<'a> Checker<'a> {
+    /// Builds the store.
+    pub(super) fn new(track: &'a Track, project: &'a Project, words: &'a Dictionary) -> Result<Self> {
+        project.build()?;
+        Ok(Self { track, project, words, shrinks: true })
+    }
+
+    pub(super) fn check(&self, stage: &Stage, seeds: Option<u64>) -> Result {
+        let usual = stage.sweep.seeds;
+        let seeds = seeds.unwrap_or(usual);
+        if let Err(exit) = self.run_stage(stage, seeds)? {
+            return Ok(exit);
+        }
+        if seeds < usual {
+            output::result(&format!("\nThe stage counts as passed with {usual} seeds or more.\n"))?;
+            return Ok(Exit::Passed);
+        }
+        let next = match self.track.next(&project::passed()) {
+            Some(next) => format!("faultlab store show {}", next.name),
+            None => "faultlab store prove".into(),
+        };
+        let verdict = styled(GOOD, &self.words.tr("Your store has passed this stage."));
+        output::result(&format!("\n{verdict}\n{}", fact(&self.words.tr("Next"), &next)))?;
+        Ok(Exit::Passed)
+    }
+
+    /// Prints a line for each scenario, and notes the result.
+    pub(super) fn run_stage(&self, stage: &Stage, seeds: u64) -> Result<Runs> {
+        output::result(&format!("{}\n", styled(BOLD, &stage.title(self.words))))?;
+        let named = stage.scenarios.iter().map(|scenario| (scenario, 0..scenario.seeds));
+        let random = (&stage.sweep, crate::sweep::seeds(FIRST_RANDOM_SEED, seeds)?);
+        let mut passed = Vec::new();
+        for (scenario, seeds) in named.chain([random]) {
+            match self.run_seeds(stage, scenario, seeds, &mut |_| false)? {
+                Ok(outcomes) => passed.extend(outcomes),
+                Err(exit) => return project::note(&stage.name, false).map(|()| Err(exit)),
+            }
+        }
+        if seeds >= stage.sweep.seeds {
+            project::note(&stage.name, true)?;
+        }
+        Ok(Ok(passed))
+    }
+
+    /// Runs one scenario, and writes its page whatever the verdict.
+    pub(super) fn look_at(&self, stage: &Stage, scenario: &Scenario) -> Result {
+        if let Err(exit) = self.run_seeds(stage, scenario, 0..scenario.seeds, &mut |_| false)? {
+            return Ok(exit);
+        }
+        let plan = self.load(stage, scenario, Class::Written, 0)?.plan();
+        let page = save(&*plan, &folder_of(stage))?;
+        output::result(&fact(&self.words.tr("Page"), &page))?;
+        Ok(Exit::Passed)
+    }
+
+    /// Stops at the first run that does not pass and tells it, or when `is_enough` says so after a run.
+    pub(super) fn run_seeds(
+        &self,
+        stage: &Stage,
+        scenario: &Scenario,
+        seeds: Range<u64>,
+        is_enough: &mut dyn FnMut(&Outcome) -> bool,
+    ) -> Result<Runs> {
+        let loaded = self.load(stage, scenario, Class::Written, 0)?;
+        let mut options = ops::sweep::Options::default();
+        options.seeds = seeds;
+        let is_random = !scenario.tolerates.is_empty();
+        options.mix = Some(if is_random { MIX.parse().expect("it is a mix") } else { Mix::only(Class::Written) });
+        let mut outcomes = Vec::new();
+        let bar = progress::spinner();
+        let follow = |progress: Progress<'_>| {
+            let Progress::Outcome(outcome) = progress else { return progress::stop_if(false) };
+            outcomes.push(outcome.clone());
+            bar.set_message(format!("{}: {}", scenario.name, count(outcomes.len() as u64, "run")));
+            progress::stop_if(outcome.verdict != Verdict::Pass || is_enough(outcome))
+        };
+        let swept = ops::sweep(&loaded, &options, &mut progress::control(None).with_progress(follow));
+        bar.finish_and_clear();
+        swept?;
+        let Some(failed) = outcomes.last().filter(|outcome| outcome.verdict != Verdict::Pass) else {
+            let runs = self.words.fill("runs: {1}", &[&outcomes.len().to_string()]);
+            output::result(&format!("  {} {:24}{runs}\n", styled(GOOD, "✓"), scenario.name))?;
+            return Ok(Ok(outcomes));
+        };
+        output::result(&format!("  {} {:24}seed {}\n\n", styled(BAD, "✗"), scenario.name, failed.seed))?;
+        self.tell(stage, &self.load(stage, scenario, failed.class, failed.seed)?).map(Err)
+    }
+
+    /// The paths in the store's command begin at the present folder.
+    pub(super) fn load(&self, stage: &Stage, scenario: &Scenario, class: Class, seed: u64) -> Result<Loaded> {
+        // The user wrote one line of this scenario, so any problem is in that line.
+        let refuse = |problem: &Problem| {
+            let help = format!("correct `run` in {}: {}", project::FILE, problem.help.as_deref().unwrap_or_default());
+            Failure::input(format!("your store cannot be started: {}", problem.message), help)
+        };
+        let text = stage.file(scenario, &self.project.run);
+        let mut source = Source::new(project::FILE, &text);
+        source.class = class;
+        source.seed = Some(seed);
+        let loaded = files::load_source(source, &Limits::default()).map_err(|failure| match failure {
+            Failure::Scenario(error) => refuse(error.problems().next().expect("an error has one")),
+            other => other,
+        })?;
+        let program = faultlab_programs::Scenario::of(loaded.scenario()).expect("its pattern is `process`");
+        consent::give(program);
+        program.obstacle(&text).map_or(Ok(()), |problem| Err(refuse(&problem)))?;
+        Ok(loaded)
+    }
+}
+
+pub(super) fn folder_of(stage: &Stage) -> PathBuf {
+    Path::new("out/store").join(&stage.name)
+}
+
+pub(super) const SCENARIO: &str = "scenario.toml";
+
+/// Writes a plan as a scenario, with all files of its run. Returns the address of its page.
+pub(super) fn save(plan: &dyn AnyScenario, folder: &Path) -> Result<String> {
+    let place = folder.join(SCENARIO);
+    let page = run::record(plan, &place, folder)?;
+    // The folder must exist before paths can be made relative to it.
+    files::write(&place, &programs::portable(plan.document(), &place).text(&[]))?;
+    Ok(page)
+}

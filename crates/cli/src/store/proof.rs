@@ -1,0 +1,98 @@
+//! `faultlab store prove`: all stages, a long sweep, and a page that says what the store has survived.
+
+use super::check::{Checker, save};
+use crate::layout::fact;
+use crate::numbers::thousands;
+use crate::output::{self, GOOD, styled};
+use crate::{Exit, Result, files};
+use faultlab_render::export::escaped;
+use faultlab_render::text::Dictionary;
+use faultlab_search::explore::outcome::Outcome;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+const FOLDER: &str = "out/store/proof";
+
+/// Beyond those of any stage's sweep.
+const FIRST_SEED: u64 = 1_000_000;
+
+/// The kinds of faults that count as crashes and partitions.
+const COUNTED: [&str; 3] = ["crash", "kill", "partition"];
+
+fn counted(outcome: &Outcome) -> u64 {
+    COUNTED.iter().filter_map(|kind| outcome.troubles.get(*kind)).sum()
+}
+
+pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
+    let Checker { track, words, .. } = *checker;
+    let place = Path::new(FOLDER).join("index.html");
+    // The page of an earlier version must not outlast a failure of this one.
+    let _ = std::fs::remove_file(&place);
+    let mut stages = String::new();
+    for stage in &track.stages {
+        match checker.run_stage(stage, stage.sweep.seeds)? {
+            Ok(runs) => stages += &row(&stage.title(words), runs.len() as u64),
+            Err(exit) => return Ok(exit),
+        }
+    }
+    let stage = track.last();
+    output::result(&format!(
+        "\n{}\n",
+        words.fill("Running until {1} crashes and partitions have struck.", &[&thousands(wanted)])
+    ))?;
+    let mut struck = 0;
+    let mut is_enough = |outcome: &Outcome| {
+        struck += counted(outcome);
+        struck >= wanted
+    };
+    let runs = match checker.run_seeds(stage, &stage.sweep, FIRST_SEED..i64::MAX as u64, &mut is_enough)? {
+        Ok(runs) => runs,
+        Err(exit) => return Ok(exit),
+    };
+    let hardest = runs.iter().max_by_key(|outcome| counted(outcome)).expect("at least one fault was wanted");
+    save(&*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(), Path::new(FOLDER))?;
+
+    let numbers = [struck, runs.len() as u64].map(thousands);
+    let headline =
+        words.fill("This store has survived {1} crashes and partitions in {2} runs.", &[&numbers[0], &numbers[1]]);
+    files::write(&place, &page(&headline, &stages, &runs, wanted, words))?;
+    output::result(&format!(
+        "\n{}\n{}",
+        styled(GOOD, &headline),
+        fact(&words.tr("Page"), &place.display().to_string())
+    ))?;
+    Ok(Exit::Passed)
+}
+
+fn row(name: &str, number: u64) -> String {
+    format!("<tr><th scope=\"row\">{}</th><td>{}</td></tr>\n", escaped(name), thousands(number))
+}
+
+fn page(headline: &str, stages: &str, runs: &[Outcome], wanted: u64, words: &Dictionary) -> String {
+    let mut faults = BTreeMap::<&str, u64>::new();
+    for (kind, count) in runs.iter().flat_map(|outcome| &outcome.troubles) {
+        *faults.entry(kind).or_default() += count;
+    }
+    format!(
+        include_str!("proof.html"),
+        lang = if words.is_empty() { "en" } else { "zh-CN" },
+        style = include_str!("../page.css"),
+        headline = headline,
+        meaning = words.tr(
+            "In each run its servers followed Raft's rules, its clients got linearizable answers, each write took effect once, \
+             and it recovered when the faults were over. That is strong evidence, but other seeds may still find a mistake."
+        ),
+        explore = words.tr("Play the run with the most crashes and partitions"),
+        fault = words.tr("Kind of fault"),
+        times = words.tr("Times"),
+        faults = faults.iter().map(|(kind, count)| row(kind, *count)).collect::<String>(),
+        stage = words.tr("Stage"),
+        passed = words.tr("Runs passed"),
+        stages = stages,
+        repeat = words.fill(
+            "With Faultlab {1} and the same program, this command repeats all runs. The summary has the digests of the program's files.",
+            &[env!("CARGO_PKG_VERSION")]
+        ),
+        wanted = wanted,
+    )
+}

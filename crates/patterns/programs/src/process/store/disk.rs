@@ -1,0 +1,69 @@
+//! How a server has used its disk, as far as that explains what a restart has lost.
+
+use super::super::node::LOST;
+use std::collections::BTreeSet;
+use tether::{DiskRequest, Event, Step};
+
+/// Why a server may have forgotten something in a restart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Cause {
+    NothingWritten,
+    NoSync,
+    FolderNotSynced,
+    /// An earlier power failure has cut a write short.
+    TornRecord,
+    /// The disk has kept what it was given.
+    Unknown,
+}
+
+#[derive(Default)]
+pub(super) struct Disk {
+    files: BTreeSet<String>,
+    has_synced: bool,
+    has_synced_folder: bool,
+    open_syncs: usize,
+    /// What its last restart has lost, and whether a sync was under way then.
+    pub(super) loss: Option<String>,
+    was_syncing: bool,
+    had_earlier_loss: bool,
+}
+
+impl Disk {
+    pub(super) fn follow(&mut self, events: &[Event], step: &Step) {
+        let ended = events.iter().filter(|event| matches!(event, Event::Synced(_))).count();
+        self.open_syncs = self.open_syncs.saturating_sub(ended);
+        for request in &step.disk {
+            match request {
+                DiskRequest::Change(text) => {
+                    let written = text.strip_prefix("write ").and_then(|rest| Some(rest.split_once(" of ")?.1));
+                    self.files.extend(written.or(text.strip_prefix("create ")).map(String::from));
+                }
+                DiskRequest::SyncOf(_, text) => {
+                    self.open_syncs += 1;
+                    self.has_synced = true;
+                    self.has_synced_folder |= !self.files.contains(text.trim_start_matches("fsync "));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Takes the note with which its program starts again.
+    pub(super) fn restart(&mut self, note: &str) {
+        self.had_earlier_loss |= self.loss.is_some();
+        self.loss = note.strip_prefix(LOST).map(|changes| changes.trim_start_matches(": ").to_owned());
+        self.was_syncing = std::mem::take(&mut self.open_syncs) > 0;
+    }
+
+    pub(super) fn cause(&self) -> Cause {
+        let has_name = |loss: &str| ["create ", "rename ", "mkdir "].iter().any(|verb| loss.contains(verb));
+        match &self.loss {
+            _ if self.files.is_empty() => Cause::NothingWritten,
+            Some(loss) if has_name(loss) && self.has_synced && !self.has_synced_folder => Cause::FolderNotSynced,
+            // A right server loses the write whose sync it waits for.
+            Some(_) if !self.was_syncing => Cause::NoSync,
+            _ if self.had_earlier_loss => Cause::TornRecord,
+            _ => Cause::Unknown,
+        }
+    }
+}
