@@ -59,6 +59,13 @@ impl Folder {
         Ok(None)
     }
 
+    /// Whether the advice for a case is that of its usual mistake, although the answer has given another wrong result.
+    pub fn is_guess(&self, failure: &Failure<'_>) -> bool {
+        let mistake = self.mistakes().into_iter().find(|mistake| mistake.name == failure.name());
+        let broke = failure.broke.as_ref().filter(|_| failure.is_case());
+        mistake.zip(broke).is_some_and(|(mistake, broke)| !self.is_alike(&mistake, broke))
+    }
+
     /// A run in which an answer does harm, after a case has refused it. The checks come in the order of their ideas, so the first
     /// that fails is the simplest, unless the lesson knows the mistake and names another.
     pub fn find_harm(

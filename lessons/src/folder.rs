@@ -179,13 +179,15 @@ impl Folder {
         };
         let suspects: Vec<Mistake> =
             self.mistakes().into_iter().filter(|it| it.look.is_some() && breaks_it(it)).collect();
-        let is_alike = |mistake: &&Mistake| {
-            let finding = cases(vec![broke.what.clone()], mistake.name).run(self.lesson);
-            finding.is_ok_and(|finding| finding.broke.is_some_and(|own| own.story == broke.story))
-        };
         // Any mistake can fail with generated inputs, so none of them is the usual one.
         let usual = suspects.first().filter(|_| broke.what != GENERATED);
-        suspects.iter().find(is_alike).or(usual).copied()
+        suspects.iter().find(|mistake| self.is_alike(mistake, broke)).or(usual).copied()
+    }
+
+    /// Whether a mistake gives the same wrong result in the case that broke.
+    pub(crate) fn is_alike(&self, mistake: &Mistake, broke: &Broke) -> bool {
+        let finding = cases(vec![broke.what.clone()], mistake.name).run(self.lesson);
+        finding.is_ok_and(|finding| finding.broke.is_some_and(|own| own.story == broke.story))
     }
 
     /// Runs the scenario of a question, and reads the answer off it.

@@ -41,6 +41,7 @@ mod schema;
 mod servers;
 mod settings;
 mod sometimes;
+mod store;
 mod stored;
 mod summaries;
 mod support;

@@ -15,7 +15,7 @@ import { hasWords, normalised } from './message.js';
 const COURSE = 'lessons/course';
 
 /** The folders whose code calls `tr` or `fill`. */
-const CODE = ['crates/cli/src/challenge', 'crates/cli/src/explain', 'lessons/src', 'lessons/src/lab', 'lessons/src/language'];
+const CODE = ['crates/cli/src/challenge', 'crates/cli/src/explain', 'crates/cli/src/store', 'lessons/src', 'lessons/src/lab', 'lessons/src/language'];
 
 /** The headings of `lab list`. */
 const TOPICS = ['Basics', 'Calls', 'Discovery', 'Agreement', 'Data', 'Transactions', 'Operations', 'Project'];

@@ -40,7 +40,9 @@ function collect(file, dictionary, walk) {
   const messages = [];
   walk((msgid, { tag, parts }) => {
     const notes = parts.map((part, index) => `{${index + 1}}: ${normalised(part).slice(0, 50)}`);
-    messages.push({ msgid: dictionary.idOn(file, msgid), file, note: [...(tag === 'label' ? ['A label in a picture or a menu'] : []), ...notes].join('\n') });
+    // `faultlab store` prints the paragraphs of its pages.
+    const exact = file.startsWith('store/');
+    messages.push({ msgid: dictionary.idOn(file, msgid), file, exact, note: [...(tag === 'label' ? ['A label in a picture or a menu'] : []), ...notes].join('\n') });
     return undefined;
   });
   return messages;

@@ -7,7 +7,7 @@ import { Thread } from '../simulator/thread.js';
  * @typedef {{ asks: string, choices: string[] }} Question
  * @typedef {{ exercises: Exercise[], checks: string[], questions: Question[], scenarios: { name: string, title: string | null }[], versions: string[] }} Lesson
  * @typedef {{ scenario: string, version: string, seed: number | null }} Scene
- * @typedef {{ name: string, story: string | null, isCase: boolean, again: Scene | null, look: string | null, hints: string[] }} Failure
+ * @typedef {{ name: string, story: string | null, isCase: boolean, isGuess: boolean, again: Scene | null, look: string | null, hints: string[] }} Failure
  * @typedef {Record<string, string>} Answers The reader's code, by the name of its exercise.
  */
 

@@ -45,6 +45,9 @@ impl Lab<'_> {
             }
             // A mistake that is known by its input is more certain than one that is guessed from a property.
             let advised = input.as_ref().filter(|input| input.advice.is_some()).unwrap_or(&failure);
+            if chosen.is_guess(advised) {
+                self.say(self.tr("The lab does not know this wrong result. It guesses from the input:"));
+            }
             if let Some(advice) = &advised.advice {
                 self.say(text::wrap(&self.worded(&chosen, &advice.look)));
             }

@@ -72,7 +72,9 @@ impl Lab<'_> {
                 self.say(self.fill("Next: {1}", &[&format!("faultlab lab start {}{choice}", next.name())]));
             }
             None if self.progress.path.is_some() => self.say(self.tr("You have passed all lessons of this path.")),
-            None => self.say(self.tr("You have passed all lessons.")),
+            None => self.say(
+                self.tr("You have passed all lessons. In `faultlab store` you can build a whole replicated store."),
+            ),
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use crate::numbers::count;
 use crate::output::{self, BAD, BOLD, Failure, GOOD, styled};
 use crate::{Exit, Result, consent, files, programs, progress, run};
 use faultlab_check::Verdict;
+use faultlab_core::engine::Time;
 use faultlab_ops::{self as ops, Limits, Loaded, Progress, Source};
 use faultlab_render::text::Dictionary;
 use faultlab_scenario::{AnyScenario, Class, Problem};
@@ -81,7 +82,7 @@ impl<'a> Checker<'a> {
             return Ok(exit);
         }
         let plan = self.load(stage, scenario, Class::Written, 0)?.plan();
-        let page = save(&*plan, &folder_of(stage))?;
+        let page = save(&*plan, &folder_of(stage), Time::ZERO)?;
         output::result(&fact(&self.words.tr("Page"), &page))?;
         Ok(Exit::Passed)
     }
@@ -147,11 +148,12 @@ pub(super) fn folder_of(stage: &Stage) -> PathBuf {
 
 pub(super) const SCENARIO: &str = "scenario.toml";
 
-/// Writes a plan as a scenario, with all files of its run. Returns the address of its page.
-pub(super) fn save(plan: &dyn AnyScenario, folder: &Path) -> Result<String> {
+/// Writes a plan as a scenario, with all files of its run. Returns the address of its cluster at this moment.
+pub(super) fn save(plan: &dyn AnyScenario, folder: &Path, moment: Time) -> Result<String> {
     let place = folder.join(SCENARIO);
-    let page = run::record(plan, &place, folder)?;
+    run::record(plan, &place, folder)?;
     // The folder must exist before paths can be made relative to it.
     files::write(&place, &programs::portable(plan.document(), &place).text(&[]))?;
-    Ok(page)
+    let millis = moment.as_nanos().div_ceil(1_000_000);
+    Ok(format!("{}#cluster&at={}.{:03}", folder.join("report.html").display(), millis / 1_000, millis % 1_000))
 }

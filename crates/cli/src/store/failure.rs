@@ -52,7 +52,7 @@ impl Checker<'_> {
         output::result(&(out + "\n"))?;
 
         let folder = folder_of(stage);
-        let page = save(&*plan, &folder)?;
+        let page = save(&*plan, &folder, first.map_or(Time::ZERO, |failure| failure.when))?;
         let pointers = [
             (words.tr("Page"), page),
             (words.tr("Messages"), folder.join("story.txt").display().to_string()),

@@ -5,6 +5,7 @@ use crate::layout::fact;
 use crate::numbers::thousands;
 use crate::output::{self, GOOD, styled};
 use crate::{Exit, Result, files};
+use faultlab_core::engine::Time;
 use faultlab_render::export::escaped;
 use faultlab_render::text::Dictionary;
 use faultlab_search::explore::outcome::Outcome;
@@ -50,7 +51,7 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
         Err(exit) => return Ok(exit),
     };
     let hardest = runs.iter().max_by_key(|outcome| counted(outcome)).expect("at least one fault was wanted");
-    save(&*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(), Path::new(FOLDER))?;
+    save(&*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(), Path::new(FOLDER), Time::ZERO)?;
 
     let numbers = [struck, runs.len() as u64].map(thousands);
     let headline =

@@ -89,12 +89,15 @@ impl Checker {
     pub(super) fn new(stage: Stage) -> Self {
         Self { cluster: Cluster::new(stage) }
     }
-}
 
-/// The name of the mistake comes first, so that shrinking keeps it and the command can look up its advice.
-fn report(Finding { property, mistake, text }: Finding, world: &World<Msg>, findings: &mut Findings) {
-    let text = named(&text, &|node: NodeId| (node.index() < world.len()).then(|| world.name(node).to_owned()));
-    findings.violated(property, format!("{mistake}: {text}"));
+    /// The name of the mistake comes first, so that shrinking keeps it and the command can look up its advice.
+    fn report(&self, Finding { property, mistake, text }: Finding, world: &World<Msg>, findings: &mut Findings) {
+        let text = named(&text, &|node: NodeId| (node.index() < world.len()).then(|| world.name(node).to_owned()));
+        findings.violated(property, format!("{mistake}: {text}"));
+        for other in self.claims().iter().filter(|claim| claim.name != property.name) {
+            findings.unknown(other.name, "it was not checked after the first mistake");
+        }
+    }
 }
 
 impl Monitor<Msg> for Checker {
@@ -106,7 +109,7 @@ impl Monitor<Msg> for Checker {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if let Err(finding) = self.cluster.follow(world) {
-            report(finding, world, findings);
+            self.report(finding, world, findings);
         }
     }
 
@@ -118,7 +121,7 @@ impl Monitor<Msg> for Checker {
         if !self.cluster.has_failed
             && let Err(finding) = rules::at_end(&self.cluster, world, findings)
         {
-            report(finding, world, findings);
+            self.report(finding, world, findings);
         }
     }
 }

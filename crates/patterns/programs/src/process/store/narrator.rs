@@ -29,11 +29,20 @@ impl Narrator<Msg> for Story {
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let checked = self.cluster.follow(world);
+        if self.told.is_empty() {
+            // Rows keep the order in which they were first shown.
+            for node in (0..self.cluster.servers.len() as u32).map(NodeId) {
+                [SERVERS, LOGS].into_iter().for_each(|table| step.show(table, &node.to_string(), Vec::new()));
+            }
+        }
         for (node, new) in self.cluster.statuses() {
             if self.told.get(&node) != Some(new) {
                 let old = self.told.insert(node, new.clone()).unwrap_or_default();
-                tell_election(node, &old, new, step);
-                tell_log(node, &old, new, step);
+                // A finding tells the same in more words.
+                if checked.is_ok() {
+                    tell_election(node, &old, new, step);
+                    tell_log(node, &old, new, step);
+                }
                 show(node, new, step);
             }
         }
