@@ -4,6 +4,9 @@ use super::cases::Result;
 use super::*;
 use crate::generated::Input;
 
+/// A promise shows a server by its name, and an argument by its number.
+const NUMBERS: &str = "The server n1 has the number #0, n2 has #1, and so on";
+
 pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     let node = |input: &mut Input| NodeId(input.count(0..=4) as u32);
     let promise = |input: &mut Input| {
@@ -12,6 +15,7 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     };
     cases.generated(500, &|input| {
         let (me, promise) = (node(input), promise(input));
+        input.given(NUMBERS);
         let (yours, right) = (call!(input, part.on_silence(me, promise)), reference::Answer.on_silence(me, promise));
         // Terms may be left out.
         let is_right = yours.term > promise.term && yours.vote == right.vote;
@@ -20,6 +24,7 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     cases.generated(1_500, &|input| {
         let (promise, candidate) = (promise(input), node(input));
         let term = input.around(promise.term as i64, 1..=2_000_000) as Term;
+        input.given(NUMBERS);
         let yours = call!(input, part.on_vote_request(promise, candidate, term));
         let right = reference::Answer.on_vote_request(promise, candidate, term);
         let [did, should] = [&yours, &right].map(|acts| Result::of(acts, promise));

@@ -24,6 +24,7 @@ pub(super) fn cases(part: &dyn Balancer, cases: &mut Cases<'_>) {
         let (average, latency, ok) = (input.int(1..=100_000), input.int(0..=100_000), input.bool());
         let yours = call!(input, part.observe(average, latency, ok));
         let right = reference::Answer.observe(average, latency, ok);
-        input.accept("the result", &right, &yours, yours.abs_diff(right) <= 1);
+        // Rounding up is right too. Rounding each part down lets the average sink below all latencies.
+        input.accept("the result", &right, &yours, (right..=right + 1).contains(&yours));
     });
 }

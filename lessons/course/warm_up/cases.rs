@@ -6,7 +6,7 @@ use super::*;
 pub(super) fn cases(part: &dyn WarmUp, cases: &mut Cases<'_>) {
     let given = "A board has not confirmed headline 7";
     cases.equal("send-it-again", given, "what the editor sends", Some(7), || part.on_silence(7));
-    for (posted, headline) in [(&[][..], 1), (&[1, 2], 3), (&[3], 2), (&[1, 2], 2), (&[5, 4], 4)] {
+    for (posted, headline) in [(&[][..], 1), (&[1, 2], 3), (&[3], 2), (&[1, 2], 2), (&[4, 5], 4)] {
         let given = format!("A board has posted {posted:?}, and headline {headline} arrives");
         let right = !posted.contains(&headline);
         let yours = || part.is_new(&posted.iter().copied().collect(), headline);

@@ -65,7 +65,8 @@ impl Audit {
             self.lists.push(list);
         }
         for (instance, silence) in &registry.struck_off[self.struck_off..] {
-            if *silence <= self.lease {
+            // At exactly its length a lease may end or not.
+            if *silence < self.lease {
                 let (tenant, name) = (instance.tenant, &world.info(instance.address).name);
                 findings.broken(KEPT, format!("tenant {tenant} of {name} was struck off after a silence of {silence}"));
             }

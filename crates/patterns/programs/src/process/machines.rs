@@ -289,7 +289,8 @@ fn application(services: &BTreeMap<String, Service>, test: &Test) -> Vec<Machine
         key,
         command: command.map(Command::words).unwrap_or_default(),
         env: test.env.clone(),
-        after: nodes_where(&|_| true),
+        // The clients of a store try one server after the other, so they need not wait for one that has crashed at its start.
+        after: nodes_where(&|_| test.store.is_none()),
         ..Machine::default()
     };
     let tests = instance_names(TEST, test.instances);

@@ -23,6 +23,9 @@ const MARK: &str = "store-client ";
 const TIMEOUT: Span = Span::from_millis(400);
 const ONLY_TIMEOUT: Span = Span::from_secs(2);
 
+/// How much longer a patient client waits while there are faults.
+const PATIENCE: Span = Span::from_millis(1_600);
+
 const RETRY_PAUSE: Span = Span::from_millis(40);
 const LONGEST_THOUGHT: Span = Span::from_millis(250);
 
@@ -100,9 +103,20 @@ impl Answer {
     }
 }
 
+/// Each finds mistakes that the others would miss.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Habit {
+    Usual,
+    /// It still waits for a leader that was cut off when that one returns.
+    Patient,
+    /// It mostly reads, so it is seldom held up by a write when a new leader begins.
+    Reader,
+}
+
 struct Client {
     socket: Socket,
     stage: Stage,
+    habit: Habit,
     servers: Vec<SocketAddrV4>,
     /// The server that it asks next.
     current: usize,
@@ -130,6 +144,7 @@ pub(in super::super) fn start(stage: Stage, plan: &Plan, node: NodeId, seed: u64
     let mut client = Client {
         socket: socket.clone(),
         stage,
+        habit: [Habit::Reader, Habit::Patient, Habit::Usual][own % 3],
         current: own % servers.len(),
         servers,
         random: Stream::new(seed, Domain::Client, node.0.into()),
@@ -172,11 +187,14 @@ impl Client {
     async fn work(&mut self) -> Outcome {
         self.begin().await?;
         while self.think().await {
-            match self.random.below(8) {
+            let only_reads = self.habit == Habit::Reader && self.stage >= Stage::Reads && self.random.below(3) > 0;
+            match self.random.below(9) {
+                _ if only_reads => self.verify().await?,
                 0 | 1 => self.write_own().await?,
                 2 => self.swap_own().await?,
                 3 | 4 => self.repeat().await?,
                 5 => self.send_late_copy().await?,
+                6 if self.stage.has_sessions() => self.repeat_refusal().await?,
                 _ if self.stage.has_reads() => self.use_shared().await?,
                 _ => self.swap_own().await?,
             }
@@ -188,13 +206,7 @@ impl Client {
     /// Opens a session, and tries a key without a value and one with the empty string.
     async fn begin(&mut self) -> Outcome {
         if self.stage.has_sessions() {
-            let answer = self.call(&Request { method: "POST", path: "/sessions".into(), body: String::new() }).await?;
-            let number = answer.json.as_ref().and_then(|body| body["session"].as_i64());
-            let Some(number) = number.filter(|number| answer.status == 200 && *number > 0) else {
-                return answer.wrong(Wrong::Interface, r#"and not 200 with a number above 0, such as {"session": 7}"#);
-            };
-            self.note(&Note::Session { reply: answer.reply, number });
-            self.session = Some(number);
+            self.open_session().await?;
         }
         let key = self.key.clone();
         if self.stage.has_reads()
@@ -213,13 +225,42 @@ impl Client {
         Ok(())
     }
 
+    async fn open_session(&mut self) -> Outcome {
+        let answer = self.call(&Request { method: "POST", path: "/sessions".into(), body: String::new() }).await?;
+        let number = answer.json.as_ref().and_then(|body| body["session"].as_i64());
+        let Some(number) = number.filter(|number| answer.status == 200 && *number > 0) else {
+            return answer.wrong(Wrong::Interface, r#"and not 200 with a number above 0, such as {"session": 7}"#);
+        };
+        self.note(&Note::Session { reply: answer.reply, number });
+        self.session = Some(number);
+        self.seq = 0;
+        Ok(())
+    }
+
+    /// A `cas` fails, a new session makes its condition true, and the old one repeats it.
+    async fn repeat_refusal(&mut self) -> Outcome {
+        let (key, from, to) = (self.key.clone(), self.fresh(), self.fresh());
+        let request = self.change("POST", &format!("/keys/{key}/cas"), json!({ "from": from, "value": to }));
+        if let (answer, true) = self.submit(&request).await? {
+            return answer.wrong(Wrong::Swapped, &format!("although the value is {}", json!(self.value)));
+        }
+        self.open_session().await?;
+        self.write(&key, &from).await?;
+        self.value = from;
+        let answer = self.call(&request).await?;
+        match self.has_taken_effect(&request, &answer)? {
+            true => answer.wrong(Wrong::Repeated, r#"but the same request had got {"ok":false} before"#),
+            false => Ok(()),
+        }
+    }
+
     async fn write_own(&mut self) -> Outcome {
         // Some values have characters that a file format must escape.
         let value = self.fresh() + self.random.one_of(&["", "", "", " \"é\"\n"]);
         let request = self.write(&self.key.clone(), &value).await?;
         self.old_write.get_or_insert(request);
         self.value = value;
-        if self.stage.has_reads() { self.verify().await } else { Ok(()) }
+        self.verify().await
     }
 
     async fn swap_own(&mut self) -> Outcome {
@@ -362,7 +403,11 @@ impl Client {
         let mut is_first_attempt = true;
         loop {
             let reply = Reply { server: self.current as u32, asked: self.socket.now() };
-            let timeout = if self.stage.has_sessions() { TIMEOUT } else { ONLY_TIMEOUT };
+            let timeout = match self.habit {
+                _ if !self.stage.has_sessions() => ONLY_TIMEOUT,
+                Habit::Patient => TIMEOUT + PATIENCE.min(Span::from_nanos(self.until.saturating_sub(reply.asked))),
+                _ => TIMEOUT,
+            };
             let asked = format!("`{}`", format!("{} {} {}", request.method, request.path, request.body).trim_end());
             let (is_unknown, why) = match self.attempt(request, timeout).await {
                 Ok(http::Answer { status: 421, .. }) => (false, "421".to_owned()),

@@ -8,10 +8,12 @@ use super::client::Note;
 use super::disk::Disk;
 use super::rules::{self, Checked};
 use super::status::{Role, Status, Term};
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use std::collections::BTreeMap;
 use tether::{Content, Event, Packet};
+
+const NEARLY_A_HEARTBEAT: Span = Span::from_millis(80);
 
 #[derive(Default)]
 pub(super) struct Server {
@@ -27,6 +29,8 @@ pub(super) struct Server {
     /// When it last got bytes from each node, and since when it has sent none although it got some.
     pub(super) heard: BTreeMap<NodeId, Time>,
     pub(super) silent_since: Option<Time>,
+    /// When it has heard from a server with a higher term than its own, at most once for each heartbeat.
+    pub(super) outranked: Vec<Time>,
     /// Why a client's last attempt with it has failed.
     pub(super) refusal: Option<String>,
     pub(super) disk: Disk,
@@ -142,6 +146,11 @@ impl Cluster {
 
     fn read_server(&mut self, entry: &Entry, world: &World<Msg>) -> Checked {
         let node = NodeId(entry.node);
+        let arrived = entry.events.iter().filter_map(|event| match event {
+            Event::Packet(packet) if has_bytes(packet) => Some(Directory::node_at(*packet.from.ip())),
+            _ => None,
+        });
+        arrived.for_each(|sender| self.hear(node, sender));
         let server = &mut self.servers[node.index()];
         if let Some(note) = entry.step.notes.iter().find(|note| note.starts_with(STARTS_AGAIN)) {
             server.disk.restart(note);
@@ -150,14 +159,6 @@ impl Cluster {
             server.silent_since = None;
         }
         server.disk.follow(&entry.events, &entry.step);
-        for event in &entry.events {
-            if let Event::Packet(packet) = event
-                && has_bytes(packet)
-            {
-                server.heard.insert(Directory::node_at(*packet.from.ip()), self.now);
-                server.silent_since.get_or_insert(self.now);
-            }
-        }
         if entry.step.packets.iter().any(has_bytes) {
             server.silent_since = None;
         }
@@ -172,6 +173,17 @@ impl Cluster {
         checked.and(rules::on_step(self, node, &entry.step, world))
     }
 
+    fn hear(&mut self, node: NodeId, sender: NodeId) {
+        let term = |node: NodeId| Some(self.servers.get(node.index())?.status.as_ref()?.term);
+        let is_higher = term(sender) > term(node);
+        let server = &mut self.servers[node.index()];
+        server.heard.insert(sender, self.now);
+        server.silent_since.get_or_insert(self.now);
+        if is_higher && server.outranked.last().is_none_or(|last| *last + NEARLY_A_HEARTBEAT <= self.now) {
+            server.outranked.push(self.now);
+        }
+    }
+
     /// Judges a new status, and then keeps it whatever the verdict, so that the narrator can show it.
     fn take(&mut self, node: NodeId, mut new: Status, world: &World<Msg>) -> Checked {
         let old = self.server(node).status.clone().unwrap_or_default();
@@ -181,17 +193,22 @@ impl Cluster {
             return rules::snapshot_too_far(self, node, new.snapshot);
         };
         new.log.splice(..0, covered.iter().copied());
-        self.note_own_entries(&old, &new);
+        self.note_own_entries(node, &old, &new);
         let is_restart = self.server(node).is_restarted;
         let checked = rules::on_status(&rules::Change { cluster: self, node, old: &old, new: &new, is_restart }, world);
         self.record(node, &old, new);
         checked
     }
 
-    /// A leader may have saved entries that it logs only after a restart, or as a follower.
-    fn note_own_entries(&mut self, old: &Status, new: &Status) {
-        let leader = self.elections.get_mut(&old.term).and_then(|election| election.leader.as_mut());
-        if let Some(leader) = leader.filter(|_| old.role == Role::Leader)
+    /// A leader may have saved entries that it logs only after a restart, or as a follower. It may not even have logged that it has won.
+    fn note_own_entries(&mut self, node: NodeId, old: &Status, new: &Status) {
+        let majority = self.majority();
+        let Some(election) = self.elections.get_mut(&old.term) else { return };
+        let has_won = old.role == Role::Candidate && election.voters(node).count() >= majority;
+        if has_won && new.log.get(old.log.len()) == Some(&old.term) {
+            election.leader.get_or_insert_with(|| Leader { node, since: self.now, log: old.log.clone() });
+        }
+        if let Some(leader) = election.leader.as_mut().filter(|leader| leader.node == node)
             && let Some(added) = new.log.strip_prefix(&leader.log[..])
         {
             leader.log.extend(added.iter().take_while(|term| **term == old.term));
@@ -217,6 +234,7 @@ impl Cluster {
         server.is_restored |= new.snapshot > if is_restart { 0 } else { old.log.len() };
         if (old.role, old.term) != (new.role, new.term) {
             server.changed = self.now;
+            server.outranked.clear();
         }
         server.status = Some(new);
     }

@@ -55,6 +55,10 @@ impl Disk {
         self.was_syncing = std::mem::take(&mut self.open_syncs) > 0;
     }
 
+    pub(super) fn has_ever_lost(&self) -> bool {
+        self.had_earlier_loss || self.loss.is_some()
+    }
+
     pub(super) fn cause(&self) -> Cause {
         let has_name = |loss: &str| ["create ", "rename ", "mkdir "].iter().any(|verb| loss.contains(verb));
         match &self.loss {

@@ -51,7 +51,11 @@ pub(in super::super) fn on_note(cluster: &mut Cluster, client: NodeId, note: Not
         Note::Read { reply } => check_read(cluster, client, reply),
         Note::Wrong { reply, kind, text } => {
             let text = format!("{client} asked {}: {text}", reply.node());
+            let has_stepped_down = cluster.stage.has_raft() && cluster.server(reply.node()).changed > reply.asked();
             match kind {
+                Wrong::Interface | Wrong::Swapped | Wrong::Lost if has_stepped_down => {
+                    violated(&ANSWERS, "answers-for-lost-entry", format!("{text}; its term ended meanwhile"))
+                }
                 Wrong::Interface => violated(&ANSWERS, "wrong-interface", text),
                 Wrong::Swapped => violated(&ANSWERS, "cas-ignores-from", text),
                 Wrong::LateCopy => violated(&ANSWERS, "applies-late-copy", text),

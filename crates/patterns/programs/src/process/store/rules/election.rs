@@ -1,6 +1,7 @@
 //! Terms, votes, and who may lead.
 
 use super::super::Stage;
+use super::super::cluster::Cluster;
 use super::super::status::Role;
 use super::{Change, Checked, RAFT, forgotten, violated};
 use faultlab_core::engine::NodeId;
@@ -10,6 +11,20 @@ pub(super) fn check(change: &Change) -> Checked {
     check_memory(change)?;
     check_vote(change)?;
     check_leader(change)
+}
+
+/// Each message has the term of its sender. A few may be older than that term, or be pre-votes.
+pub(super) fn check_deference(cluster: &Cluster, node: NodeId) -> Checked {
+    const ENOUGH: usize = 7;
+    let server = cluster.server(node);
+    match &server.status {
+        Some(status) if status.role == Role::Leader && server.outranked.len() >= ENOUGH => {
+            let (term, since) = (status.term, server.outranked[0]);
+            let text = format!("{node} still leads term {term}, although it has heard from higher terms since {since}");
+            violated(&RAFT, "old-leader-stays", text)
+        }
+        _ => Ok(()),
+    }
 }
 
 /// A term never falls, and a vote stands for the whole term.

@@ -50,7 +50,9 @@ fn check_addition(&Change { cluster, node, old, new, is_restart }: &Change) -> C
         return Ok(());
     }
     if is_restart {
-        let text = format!("the log of {node} was {}, and is {} after its restart", shown(&old.log), shown(&new.log));
+        let first = common(&old.log, &new.log) + 1;
+        let text = format!("{node} has started again with a log that no leader had, from entry {first} on");
+        let text = format!("{text}: it was {}, and is {}", shown(&old.log), shown(&new.log));
         return forgotten(cluster, node, &RAFT, "forgets-log", &text);
     }
     if let Some((term, leader)) = sources().next_back() {

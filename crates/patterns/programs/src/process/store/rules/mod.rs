@@ -76,19 +76,43 @@ pub(super) fn on_status(change: &Change, world: &World<Msg>) -> Checked {
     settling::check_peace(change, world)
 }
 
-/// No fault of the track gives a server a reason to end.
+/// What can be wrong without a new status. No fault of the track gives a server a reason to end.
 pub(super) fn on_step(cluster: &Cluster, node: NodeId, step: &Step, world: &World<Msg>) -> Checked {
     // Go's HTTP server survives the panic of a handler, but the locks that this one held may stay taken.
     if let Some(line) = step.log.iter().find(|line| line.contains("http: panic serving")) {
         return violated(&SETTLES, "ends-by-itself", format!("{node} logged: {}", excerpt(line)));
     }
+    election::check_deference(cluster, node)?;
     let Some(Trouble::Ended(how)) = &step.trouble else { return Ok(()) };
     let session = seat(world).session();
-    let why = finding(&session.tape.last_words(node, session.steps())).unwrap_or_else(|| "it logged nothing".into());
+    let log = session.tape.last_words(node, session.steps());
     let server = cluster.server(node);
+    if server.heard.is_empty() && server.restarted.is_none() {
+        // An interpreter names the file and the line before its message.
+        let last: Vec<&str> = log[log.len().saturating_sub(4)..].iter().map(|line| line.trim()).collect();
+        return violated(&SETTLES, "does-not-run", format!("{node} ended at its start ({how}): {}", last.join(" | ")));
+    }
+    let why = finding(&log).unwrap_or_else(|| "it logged nothing".into());
     let is_starting = server.heard.values().all(|time| Some(*time) < server.restarted);
-    let mistake = if is_starting && server.disk.loss.is_some() { "fails-on-torn-record" } else { "ends-by-itself" };
+    let mistake = if is_starting && server.disk.has_ever_lost() { "fails-on-torn-record" } else { "ends-by-itself" };
     violated(&SETTLES, mistake, format!("{node} ended ({how}): {why}"))
+}
+
+/// The first exception that a server has logged, apart from those of broken connections. In Python and Java it ends only its thread.
+pub(super) fn exception(cluster: &Cluster, world: &World<Msg>) -> Option<String> {
+    let is_usual =
+        |line: &str| ["Connect", "BrokenPipe", "Timeout", "Socket", "IOExc"].iter().any(|it| line.contains(it));
+    let is_message = |line: &str| {
+        let first = line.split(' ').next().unwrap_or_default();
+        first.ends_with("Error:") || line.starts_with("Exception in thread \"")
+    };
+    let session = seat(world).session();
+    (0..cluster.servers.len() as u32).map(NodeId).find_map(|node| {
+        session.tape.read_log(node, session.steps(), |log| {
+            let line = log.iter().find(|line| is_message(line) && !is_usual(line))?;
+            Some(format!("{node} has logged `{}`, which may be the real cause", excerpt(line)))
+        })
+    })
 }
 
 pub(super) fn at_end(cluster: &Cluster, world: &World<Msg>, findings: &mut Findings) -> Checked {
