@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests `faultlab store`: the Raft demo passes the track, and mistakes in it get their names.
 
-Arguments choose among `reference`, `starter` and the names in mistakes.toml. The default is all.
+Arguments choose among `reference`, `slow-start`, `starter` and the names in mistakes.toml.
 """
 
 import os
@@ -46,6 +46,14 @@ def reference(work):
     assert faultlab(store, "store", "list").count("✓") == 10
 
 
+def slow_start(work):
+    """A right store may still be starting when a server crashes, or when an old answer arrives."""
+    listen = "\tlistener, err := kit.Listen(*listen)\n"
+    store = copy_of_demo(work, [("server.go", listen, "\tkit.Sleep(ctx, 50e6)\n" + listen)])
+    faultlab(store, "store", "check", "election", "--scenario", "two-down")
+    faultlab(store, "store", "check", "storm")
+
+
 def starter(work):
     """It compiles and fails. Its failure repeats, and so does that of a store that is broken."""
     faultlab(work, "store", "start", "new")
@@ -69,10 +77,12 @@ def caught(work, mistake):
     output = faultlab(store, "store", "check", mistake["stage"], "--no-shrink", status=1)
     named = re.search(r"^Mistake +(\S+)\n +\S", output, re.MULTILINE)
     assert named and named[1] == mistake["name"], output
+    scenario = f"out/store/{mistake['stage']}/scenario.toml"
+    assert mistake["name"] in faultlab(store, "run", scenario, "--no-files", status=1)
 
 
 def main():
-    tests = {"reference": reference, "starter": starter}
+    tests = {"reference": reference, "slow-start": slow_start, "starter": starter}
     for mistake in MISTAKES:
         tests[mistake["name"]] = lambda work, mistake=mistake: caught(work, mistake)
     chosen = sys.argv[1:] or list(tests)

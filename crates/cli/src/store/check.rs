@@ -10,7 +10,7 @@ use faultlab_check::Verdict;
 use faultlab_core::engine::Time;
 use faultlab_ops::{self as ops, Limits, Loaded, Progress, Source};
 use faultlab_render::text::Dictionary;
-use faultlab_scenario::{AnyScenario, Class, Problem};
+use faultlab_scenario::{AnyScenario, Class, Problem, RunOptions};
 use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::outcome::Outcome;
 use std::ops::Range;
@@ -152,8 +152,9 @@ pub(super) const SCENARIO: &str = "scenario.toml";
 pub(super) fn save(plan: &dyn AnyScenario, folder: &Path, moment: Time) -> Result<String> {
     let place = folder.join(SCENARIO);
     run::record(plan, &place, folder)?;
+    let struck = plan.run(&RunOptions { seed: None, trace: true }).struck;
     // The folder must exist before paths can be made relative to it.
-    files::write(&place, &programs::portable(plan.document(), &place).text(&[]))?;
+    files::write(&place, &programs::portable(plan.explicit(&struck), &place).text(&[]))?;
     let millis = moment.as_nanos().div_ceil(1_000_000);
     Ok(format!("{}#cluster&at={}.{:03}", folder.join("report.html").display(), millis / 1_000, millis % 1_000))
 }

@@ -132,13 +132,13 @@ pub(super) fn snapshot_too_far(cluster: &Cluster, node: NodeId, snapshot: usize)
     violated(&RAFT, "snapshot-too-far", text)
 }
 
-/// The status of a server that has had time to log one.
+/// The last status of a server that has had time to log one. An answer may arrive after its server has started again, so that of the
+/// process before counts too.
 fn status_of(cluster: &Cluster, node: NodeId) -> Result<&Status, Finding> {
-    let server = cluster.server(node);
-    server.status.as_ref().filter(|_| !server.is_restarted).ok_or_else(|| Finding {
+    cluster.server(node).status.as_ref().ok_or_else(|| Finding {
         property: &RAFT,
         mistake: "no-status",
-        text: format!("{node} has logged no line with `raft-status role=` since it started"),
+        text: format!("{node} has logged no line with `raft-status role=`"),
     })
 }
 

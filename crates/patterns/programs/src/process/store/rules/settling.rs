@@ -56,6 +56,9 @@ pub(super) fn check(cluster: &Cluster, world: &World<Msg>, findings: &mut Findin
     let waiting = waiting.map(|(client, _)| client);
     let mut checked = Ok(());
     if cluster.stage.has_raft() {
+        if let Some(node) = up.iter().find(|node| cluster.server(**node).is_restarted) {
+            return violated(&SETTLES, "no-status", format!("{node} has logged no status since it started again"));
+        }
         let statuses = up.iter().map(|node| Ok((*node, status_of(cluster, *node)?)));
         checked = check_agreement(cluster, &statuses.collect::<Result<Vec<_>, _>>()?, waiting.is_some());
     }
