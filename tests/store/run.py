@@ -11,8 +11,9 @@ import subprocess
 import sys
 import tempfile
 import time
-import tomllib
 from pathlib import Path
+
+import tomllib
 
 ROOT = Path(__file__).resolve().parents[2]
 FAULTLAB = os.path.abspath(shutil.which(os.environ.get("FAULTLAB", "faultlab")) or "faultlab")
@@ -20,7 +21,8 @@ MISTAKES = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text())[
 
 
 def faultlab(folder, *words, status=0):
-    done = subprocess.run([FAULTLAB, *words], cwd=folder, capture_output=True, text=True)
+    command = [FAULTLAB, *words]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
     output = done.stdout + done.stderr
     assert done.returncode == status, f"{' '.join(words)} ended with {done.returncode}:\n{output}"
     return output
