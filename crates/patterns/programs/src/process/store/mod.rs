@@ -93,9 +93,9 @@ impl Checker {
     /// The name of the mistake comes first, so that shrinking keeps it and the command can look up its advice.
     fn report(&self, Finding { property, mistake, text }: Finding, world: &World<Msg>, findings: &mut Findings) {
         let name = |node: NodeId| (node.index() < world.len()).then(|| world.name(node).to_owned());
-        findings.violated(property, format!("{mistake}: {}", named(&text, &name)));
+        findings.violated(property, format!("{mistake}: {}", named(&text, name)));
         if let Some(exception) = rules::exception(&self.cluster, world) {
-            findings.remark(Remark::warning(&[named(&exception, &name)]));
+            findings.remark(Remark::warning(&[named(&exception, name)]));
         }
         for other in self.claims().iter().filter(|claim| claim.name != property.name) {
             findings.unknown(other.name, "it was not checked after the first mistake");
