@@ -157,3 +157,15 @@ fn go_zeros_breaker_counts_calls_that_had_no_connection() {
     let held_back = |milliseconds| counted("held_back", "services", milliseconds, file, 0);
     assert!(held_back(55_000) > held_back(42_000) + 100);
 }
+
+#[test]
+fn a_grpc_deadline_covers_all_attempts() {
+    let file = |calls: &str| {
+        format!(
+            "config.services.api = {{ instances = 3, time = '1ms' }}\nfault = [{{ at = '1s', pause = 'api-1' }}]\n\
+             config.calls = {{ profile = 'go-zero', retries = 2, retry_on = ['timeout']{calls} }}"
+        )
+    };
+    assert_eq!(counted("retries", "services", 10_000, &file(""), 0), 0);
+    assert!(counted("retries", "services", 10_000, &file(", total_timeout = '6s'"), 0) > 0);
+}

@@ -161,6 +161,10 @@ impl CallSettings {
         if self.total_timeout.is_none() {
             all.total_timeout = all.total_timeout.map(|total| total.max(self.timeout.unwrap_or(total)));
         }
+        // A deadline of gRPC covers all attempts.
+        if matches!(profile, CallProfile::GoZero | CallProfile::GrpcGo) {
+            all.total_timeout = all.total_timeout.or(all.timeout.filter(|timeout| *timeout < Span::MAX));
+        }
         // Istio retries at the same instance where keys choose it.
         if all.balancer.is_some_and(Balancing::is_by_key) {
             all.retry_elsewhere = self.retry_elsewhere;
