@@ -215,3 +215,17 @@ fn the_table_of_variants_says_once_how_a_file_was_read() {
     let out = place.run(&["run", "a.toml", "--no-files", "--json"]).out;
     assert!(out.contains("files_read") && out.contains("`Sales`"), "{out}");
 }
+
+#[test]
+fn a_run_and_a_sweep_repeat_the_known_differences_that_their_faults_meet() {
+    let calm = "title = 'T'\npattern = 'registry'\nduration = '5s'\nconfig.profile = 'etcd'\n";
+    let paused = format!("{calm}fault = [{{ at = '3s', for = '1s', pause = 'r1' }}]\n");
+    let place = Place::with(&[("calm.toml", calm), ("paused.toml", &paused)]);
+    let said = |words: &[&str]| place.run(words).out.split_whitespace().collect::<Vec<_>>().join(" ");
+    let difference = "keeps its keepalives on one member";
+    let calm = said(&["run", "calm.toml"]);
+    assert!(calm.contains("a model with the defaults of etcd") && !calm.contains(difference), "{calm}");
+    for words in [&["run", "paused.toml"][..], &["sweep", "paused.toml", "--seeds", "20"]] {
+        assert!(said(words).contains(difference), "{words:?}");
+    }
+}

@@ -60,6 +60,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     out.push_str(&fact("Varied", &indented(&shown.explanation.varied_in_words(tally.verdicts().seeds))));
     out.push_str(&fact("Median run", &indented(&median(tally))));
     out.push_str(&fact("Not tried", &indented(&not_tried(shown))));
+    out.push_str(&fact("Profile", &indented(&shown.explanation.profile)));
     out.extend(shown.warnings().iter().map(|warning| fact("Warning", &indented(warning))));
     if shown.complete {
         let details =

@@ -21,6 +21,8 @@ pub(crate) struct Explanation {
     pub(super) doubts: BTreeMap<String, String>,
     /// The guarantees that held in all seeds although the file gives them up, each with the settings that do.
     pub(super) unpromised: Vec<(&'static str, String)>,
+    /// That the scenario's profiles are models, and where they differ under the faults of the sweep.
+    pub(super) profile: String,
     pub(super) is_application: bool,
 }
 
@@ -71,6 +73,7 @@ impl Explanation {
             varied,
             doubts: doubts(scenario, orders, tally),
             unpromised: text::unpromised_by_sweep(scenario, tally),
+            profile: text::profiles::in_words(scenario, |kind| tally.has_injected(kind)),
             is_application,
         }
     }

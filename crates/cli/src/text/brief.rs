@@ -33,7 +33,8 @@ pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
     ];
     out.extend(facts.iter().map(|(name, text)| fact(name, text)));
     out.extend(report.stats.remarks().iter().map(|remark| fact(remark.about, &wrapped(&remark.text, FACT))));
-    out + &fact("Faults", &indented(faults(report))) + &fact("Profile", &indented(profiles::in_words(scenario)))
+    let profile = profiles::in_words(scenario, |kind| report.troubles.contains_key(kind));
+    out + &fact("Faults", &indented(faults(report))) + &fact("Profile", &indented(profile))
 }
 
 /// The verdict with its reason.

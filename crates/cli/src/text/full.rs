@@ -41,7 +41,7 @@ pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, 
     for remark in report.stats.remarks() {
         let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, remark.about), wrapped(&remark.text, "  "));
     }
-    match super::profiles::in_words(scenario) {
+    match super::profiles::in_words(scenario, |kind| report.troubles.contains_key(kind)) {
         text if text.is_empty() => {}
         text => out += &format!("{}\n  {}\n\n", styled(BOLD, "Profile"), wrapped(&text, "  ")),
     }

@@ -8,7 +8,7 @@ mod brief;
 pub(super) mod columns;
 mod full;
 mod json;
-mod profiles;
+pub(super) mod profiles;
 mod services;
 mod setting;
 mod table;

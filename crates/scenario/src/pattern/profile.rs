@@ -3,6 +3,7 @@
 //! A description names settings and never repeats their values. They are read from the profile, so the two cannot disagree.
 
 use super::settings::as_toml;
+use crate::faults::table::FaultTable;
 use serde::Serialize;
 use serde_json::Value;
 use std::fmt::Display;
@@ -46,6 +47,9 @@ pub struct ProfileInfo {
     pub rules: Vec<ProfileRule>,
     /// Where the model is known to differ from the product.
     pub differences: Vec<&'static str>,
+    /// The differences that matter only under some faults, each with their kinds.
+    #[serde(skip)]
+    occasions: Vec<(&'static str, &'static [&'static str])>,
     #[serde(skip)]
     settings: Value,
     /// The settings without the profile.
@@ -121,6 +125,7 @@ impl ProfileInfo {
             values: Vec::new(),
             rules: Vec::new(),
             differences: Vec::new(),
+            occasions: Vec::new(),
             settings: plain(settings),
             defaults: plain(defaults),
             wrong_lines: Vec::new(),
@@ -186,6 +191,21 @@ impl ProfileInfo {
     pub fn difference(mut self, text: &'static str) -> Self {
         self.differences.push(text);
         self
+    }
+
+    /// Names a known difference that can change a result under these kinds of faults. A run that has one of them repeats it.
+    #[must_use]
+    pub fn difference_under(mut self, kinds: &'static [&'static str], text: &'static str) -> Self {
+        let unknown = kinds.iter().filter(|kind| FaultTable::all_kinds().all(|known| known.name != **kind));
+        self.wrong_lines.extend(unknown.map(|kind| format!("`{kind}` is no kind of fault")));
+        self.occasions.push((text, kinds));
+        self.difference(text)
+    }
+
+    /// The known differences that matter if the kinds of faults have occurred for which `has_occurred` is true.
+    pub fn differences_met(&self, has_occurred: impl Fn(&str) -> bool) -> impl Iterator<Item = &'static str> {
+        let met = self.occasions.iter().filter(move |(_, kinds)| kinds.iter().any(|kind| has_occurred(kind)));
+        met.map(|(text, _)| *text)
     }
 
     /// Whether this is the name of the product, of the profile, or one of the other names.

@@ -26,7 +26,8 @@ fn etcd() -> ProfileInfo {
         .assumed("ping_every", "the keepalive time that the API server of Kubernetes sets")
         .assumed("request_timeout", "its keepalive timeout")
         .difference("The first server decides, and no other takes over. etcd elects a leader.")
-        .difference(
+        .difference_under(
+            &["crash", "partition"],
             "A lost event or a restarted server is noticed only at the next ping. etcd's watch is a stream over TCP, \
              which retransmits, and resumes at once if its connection is reset. So short faults delay it far less.",
         )

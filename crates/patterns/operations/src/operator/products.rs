@@ -24,11 +24,20 @@ fn client_go() -> ProfileInfo {
         .difference(
             "After many failures a real operator rests much longer. For that write longest_backoff = \"1000s\".",
         )
-        .difference(
+        .difference_under(&["pause"], 
             "A leader whose lease ran out during a pause stops when it wakes. client-go counts RenewDeadline from its \
              next try to renew, so it works for another 10 s beside the new leader. The bug `keeps-leading` comes close.",
         )
-        .difference("An operator that loses the lease stands by. client-go's Run returns, and most operators exit.")
+        .difference_under(
+            &["pause", "partition"],
+            "An operator turns to another API server after `timeout`. client-go keeps a silent connection for up to 45 s, \
+             so a leader whose API server hangs loses its lease.",
+        )
+        .difference_under(
+            &["pause", "partition"],
+            "An operator that loses the lease stands by. client-go's Run returns, and most operators exit.",
+        )
+        .difference("A leader stops 10 s after its last renewal. client-go waits RetryPeriod first, and so stops after 12 s.")
         .difference("Watches have short timeouts and frequent bookmarks.")
         .difference("The store is one server. In Kubernetes it is an etcd cluster.")
 }

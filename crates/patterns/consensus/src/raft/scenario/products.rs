@@ -38,7 +38,7 @@ fn etcd() -> ProfileInfo {
         .value("op_timeout", "server/config/config.go", "ReqTimeout: 5 s and two election timeouts")
         .assumed("reads", "a linearizable read asks a majority")
         .assumed("follower_reads", "every member answers reads")
-        .assumed("request_timeout", "how soon a client tries another server is up to the application")
+        .assumed("request_timeout", "how long a client waits for a silent server is up to the application")
         .difference(
             "A learner is promoted as soon as it has caught up. In etcd an operator asks for that, and a member \
              is a voter at once unless it is added as a learner.",
@@ -50,6 +50,11 @@ fn etcd() -> ProfileInfo {
         .difference(
             "Every change of members is tried. By default etcd refuses a removal that would leave no working majority, \
              and an addition while a voter is unreachable (strict-reconfig-check).",
+        )
+        .difference_under(
+            &["crash"],
+            "Clients also try a server that is down, and wait for `request_timeout`. etcd's client skips a member whose \
+             connection has broken.",
         )
         .difference("A member that has lost its disk joins again by itself. In etcd it must be removed and added anew.")
         .difference(RANGE)
@@ -91,13 +96,18 @@ fn hashicorp() -> ProfileInfo {
             "With reads = \"lease\" a leader looks at its lease for each read. Consul's default mode does not, so there \
              a leader that was paused can give a stale answer before it steps down.",
         )
-        .difference(
+        .difference_under(&["stall"], 
             "A leader that is cut off steps down even while its disk has stalled. The library waits for the disk first.",
         )
-        .difference(
+        .difference_under(&["crash", "partition"], 
             "A follower that returns gets its entries at once. The library waits up to 10 s between failed appends, so \
              in a quick rolling restart writes can stall for that long, without an election.",
         )
         .difference(RANGE)
+        .difference_under(
+            &["disk_full", "disk_error"],
+            "A server stops at its first failed write. A follower of the library goes on answering heartbeats, so its \
+             leader stays and only writes fail.",
+        )
         .difference("Consul multiplies the timeouts by 5 unless raft_multiplier says otherwise.")
 }

@@ -39,14 +39,22 @@ fn etcd() -> ProfileInfo {
             "A lease is as short as you write it. etcd grants whole seconds, and at least one and a half election \
              timeouts: 2 s by default.",
         )
-        .difference(
+        .difference_under(
+            &["pause", "partition", "one_way"],
             "An instance turns to another server after `request_timeout`. etcd's client keeps its keepalives on one \
              member until the connection breaks, so even a follower that hangs can end the leases of its clients.",
         )
         .difference("A watch is a series of messages that may be lost, and not a stream over TCP.")
-        .difference("Leases use a clock that can be set. etcd uses one that cannot.")
-        .difference(
-            "A client keeps its last list when the new one is empty, because `keep_last_good` covers both cases.",
+        .difference_under(&["clock_step"], "Leases use a clock that can be set. etcd uses one that cannot.")
+        .difference_under(
+            &["partition", "one_way", "pause"],
+            "A client keeps its last list when the new one is empty. go-zero takes the empty list, so all calls fail once \
+             all leases have expired.",
+        )
+        .difference_under(
+            &["crash", "partition"],
+            "An instance keeps its lease through an outage of all servers. If that lasts longer than the lease, go-zero \
+             revokes it afterwards, and is missing from the list for a second.",
         )
 }
 

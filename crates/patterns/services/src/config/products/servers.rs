@@ -27,7 +27,11 @@ pub(super) fn all() -> Vec<ProfileInfo> {
                 "For the shedder only a request that misses its deadline has failed.",
                 "zrpc/internal/serverinterceptors/sheddinginterceptor.go",
             )
-            .difference("The server's own timeout (2s for RPC, 3s for REST) and its own breaker are not modelled.")
+            .difference_under(
+                &["slow", "degrade", "surge", "pause"],
+                "A request may take as long as its caller waits. A go-zero server ends it after its own timeout, 2s for \
+                 RPC and 3s for REST, and has a breaker of its own.",
+            )
             .difference(WITH_CORES),
         server("grpc-go", ServiceProfile::GrpcGo)
             .title("grpc-go's servers")
