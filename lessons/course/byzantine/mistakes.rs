@@ -35,7 +35,7 @@ mistakes! {
         case: "any-size",
         fails: ("one-of-five", "agreement"),
         look: "Formulas such as 2f + 1 or n - f are the smallest safe quorum only for some sizes. Compute it from \
-               the overlap.",
+               the overlap, and check how your division rounds.",
         hints: [
             "How many do two sets of your size share here? Would a smaller set do?",
             "2q - n must be greater than f.",

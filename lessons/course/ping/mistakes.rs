@@ -56,7 +56,7 @@ mistakes! {
         case: "late-copy",
         fails: ("late-copies", "no-coin-is-counted-twice"),
         look: "Messages can overtake each other. This request was answered long ago, and its client has moved on. \
-               Your till compares only whether the numbers are equal, and takes the old copy for a new payment.",
+               Your till takes the old copy for a new payment. Each number below a client's latest is old.",
         hints: [
             "A client never has two open requests. What does request 2 tell you about request 1?",
             "Compare which number is larger, not only whether they are equal.",

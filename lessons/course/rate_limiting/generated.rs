@@ -9,7 +9,8 @@ pub(super) fn cases(part: &dyn Limiter, cases: &mut Cases<'_>) {
         input.given(format_args!("The bucket is new at {now}"));
         input.repeat(1..=5, &mut |input| {
             let is_set_back = input.one_of(&[false, false, false, true]) && right.tokens < BURST;
-            let gap = input.around(INTERVAL, 0..=600_000);
+            // The milliseconds of a month do not fit into 32 bits.
+            let gap = input.around(INTERVAL, 0..=600_000) * input.one_of(&[1, 1, 1, 1, 1, 10_000]);
             now = if is_set_back { (now - gap).max(0) } else { now + gap };
             // A full bucket may keep the rest of its interval or drop it, so there is none to keep.
             let passed = now - right.refilled;
