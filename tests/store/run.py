@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Tests `faultlab store`: the Raft demo passes the track, and mistakes in it get their names.
 
-Arguments choose among `reference`, `slow-start`, `starter` and the names in mistakes.toml.
+Arguments choose among `reference`, `slow-start`, `starter`, `unlogged-victory` and the names in
+mistakes.toml.
 """
 
 import os
@@ -56,6 +57,15 @@ def slow_start(work):
     faultlab(store, "store", "check", "storm")
 
 
+def unlogged_victory(work):
+    """A right store may log that it leads only when it has saved its first entry."""
+    edit = ("raft/node.go", "} else {\n\t\tn.trace()", "} else if role != Leader {\n\t\tn.trace()")
+    store = copy_of_demo(work, [edit])
+    faultlab(store, "store", "check", "recovery", "--scenario", "winner-killed")
+    story = (store / "out/store/recovery/story.txt").read_text()
+    assert "raft-status role=leader term=1 " not in story and " log=1\n" in story, story
+
+
 def starter(work):
     """It compiles and fails. Its failure repeats, and so does that of a store that is broken."""
     faultlab(work, "store", "start", "new")
@@ -76,7 +86,8 @@ def starter(work):
 
 def caught(work, mistake):
     store = copy_of_demo(work, mistake["edits"])
-    output = faultlab(store, "store", "check", mistake["stage"], "--no-shrink", status=1)
+    only = ["--scenario", mistake["scenario"]] if "scenario" in mistake else []
+    output = faultlab(store, "store", "check", mistake["stage"], *only, "--no-shrink", status=1)
     named = re.search(r"^Mistake +(\S+)\n +\S", output, re.MULTILINE)
     assert named and named[1] == mistake["name"], output
     scenario = f"out/store/{mistake['stage']}/scenario.toml"
@@ -85,6 +96,7 @@ def caught(work, mistake):
 
 def main():
     tests = {"reference": reference, "slow-start": slow_start, "starter": starter}
+    tests["unlogged-victory"] = unlogged_victory
     for mistake in MISTAKES:
         tests[mistake["name"]] = lambda work, mistake=mistake: caught(work, mistake)
     chosen = sys.argv[1:] or list(tests)

@@ -1,6 +1,7 @@
 //! Text in lines that fit the terminal.
 
 use super::output::{BOLD, is_mark, styled};
+use faultlab_render::text::Dictionary;
 pub(super) use faultlab_render::text::broken;
 use std::sync::LazyLock;
 use unicode_width::UnicodeWidthStr;
@@ -44,6 +45,12 @@ pub(super) fn fact(name: &str, text: &str) -> String {
     }
     let gap = " ".repeat(FACT.len().saturating_sub(columns(name)));
     format!("{}{gap}{text}\n", styled(BOLD, name))
+}
+
+/// So many of these translated hints, each with its number.
+pub(super) fn first_hints(hints: &[String], number: usize, words: &Dictionary) -> String {
+    let name = |index: usize| words.fill("Hint {1} of {2}", &[&(index + 1).to_string(), &hints.len().to_string()]);
+    hints.iter().take(number).enumerate().map(|(index, hint)| fact(&name(index), &wrapped(hint, FACT))).collect()
 }
 
 /// The columns of a table.

@@ -1,7 +1,7 @@
 //! What `faultlab challenge` prints.
 
 use super::Entry;
-use crate::layout::{FACT, columns, fact, one_line, wrapped};
+use crate::layout::{FACT, columns, fact, first_hints, one_line, wrapped};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use faultlab_api::challenge::{Brief, Goal, Grade, Outcome};
 use faultlab_render::text::Dictionary;
@@ -112,14 +112,10 @@ fn line(met: bool, text: &str, words: &Dictionary) -> String {
 }
 
 pub(super) fn hints(entry: &Entry, number: usize, words: &Dictionary) -> String {
-    let hints = &entry.challenge.hints;
-    let mut out = String::new();
-    for (index, hint) in hints.iter().enumerate().take(number) {
-        let name = words.fill("Hint {1} of {2}", &[&(index + 1).to_string(), &hints.len().to_string()]);
-        out += &fact(&name, &wrapped(&words.tr(hint), FACT));
-    }
+    let hints: Vec<String> = entry.challenge.hints.iter().map(|hint| words.tr(hint)).collect();
     let more = if number < hints.len() { format!("--number {}", number + 1) } else { "--solution".to_owned() };
-    out + &fact(&words.tr("More"), &format!("faultlab challenge hint {} {more}", entry.name))
+    first_hints(&hints, number, words)
+        + &fact(&words.tr("More"), &format!("faultlab challenge hint {} {more}", entry.name))
 }
 
 pub(super) fn solution(entry: &Entry, words: &Dictionary) -> String {

@@ -15,7 +15,7 @@ mod project;
 mod proof;
 mod track;
 
-use super::layout::{FACT, fact, wrapped};
+use super::layout::{fact, first_hints};
 use super::numbers::how_many;
 use super::output::{self, BOLD, DIM, Failure, GOOD, styled};
 use super::{Exit, catalogue};
@@ -151,17 +151,12 @@ fn list(track: &Track, passed: &[String], is_started: bool, words: &Dictionary) 
 }
 
 fn hints(stage: &Stage, number: usize, words: &Dictionary) -> String {
-    let hints = stage.hints();
-    let mut out = String::new();
-    for (index, hint) in hints.iter().enumerate().take(number) {
-        let name = words.fill("Hint {1} of {2}", &[&(index + 1).to_string(), &hints.len().to_string()]);
-        out += &fact(&name, &wrapped(&track::prose(hint, words), FACT));
-    }
+    let hints: Vec<String> = stage.hints().into_iter().map(|hint| track::prose(hint, words)).collect();
     let more = match number < hints.len() {
         true => format!("faultlab store hint {} --number {}", stage.name, number + 1),
         false => format!("faultlab store solution {}", stage.name),
     };
-    out + &fact(&words.tr("More"), &more)
+    first_hints(&hints, number, words) + &fact(&words.tr("More"), &more)
 }
 
 fn solution(stage: &Stage) -> String {

@@ -39,12 +39,12 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let stage = track.last();
     output::result(&format!(
         "\n{}\n",
-        words.fill("Running until {1} crashes and partitions have struck.", &[&thousands(wanted)])
+        words.fill("Running until there have been {1} crashes and partitions.", &[&thousands(wanted)])
     ))?;
-    let mut struck = 0;
+    let mut survived = 0;
     let mut is_enough = |outcome: &Outcome| {
-        struck += counted(outcome);
-        struck >= wanted
+        survived += counted(outcome);
+        survived >= wanted
     };
     let runs = match checker.run_seeds(stage, &stage.sweep, FIRST_SEED..i64::MAX as u64, &mut is_enough)? {
         Ok(runs) => runs,
@@ -53,7 +53,7 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let hardest = runs.iter().max_by_key(|outcome| counted(outcome)).expect("at least one fault was wanted");
     save(&*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(), Path::new(FOLDER), Time::ZERO)?;
 
-    let numbers = [struck, runs.len() as u64].map(thousands);
+    let numbers = [survived, runs.len() as u64].map(thousands);
     let headline =
         words.fill("This store has survived {1} crashes and partitions in {2} runs.", &[&numbers[0], &numbers[1]]);
     files::write(&place, &page(&headline, &stages, &runs, wanted, words))?;

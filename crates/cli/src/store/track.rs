@@ -152,7 +152,7 @@ impl Stage {
             from = "100ms"
             until = until
 
-            // Which server has which role is up to the store, so a fault may find none to strike.
+            // Which server has which role is up to the store, so a fault may find no target.
             [expect]
             ignores = ["every-fault-strikes"]
         };

@@ -32,7 +32,7 @@ pub(super) fn judge_successes(world: &World<Msg>, session: &Session, is_load_onl
                 let why = runners::failure(log).map(|why| format!(" ({why})")).unwrap_or_default();
                 let cure = "remove what hides its status, such as a pipe or `|| true`";
                 findings.unknown(claim.name, format!("{} is a failure{why}; {cure}", but(line)));
-            } else if let Some(line) = find(runners::may_be_failure).or_else(|| runners::first_exception(log)) {
+            } else if let Some(line) = find(runners::may_be_failure).or_else(|| runners::exceptions(log).next()) {
                 let cure = "a pipe hides a status, and an exception in a thread does not change it";
                 findings.remark(Remark::warning(&[format!("{} may be a failure; {cure}", but(line))]));
             } else if let Some(line) = find(runners::is_skip).filter(|_| runners::is_runner(command, log)) {
@@ -70,7 +70,7 @@ pub(super) fn judge_unfinished(world: &World<Msg>, session: &Session, has_stated
             }
             let alarm = log.iter().copied().find(|line| runners::may_be_failure(line));
             // Faults cause exceptions, which many tests handle and log.
-            let suspect = alarm.or_else(|| runners::first_exception(log));
+            let suspect = alarm.or_else(|| runners::exceptions(log).next());
             let doubt = doubt(name, suspect, is_runner);
             if !has_stated && (is_runner || alarm.is_some()) {
                 findings.unknown(SUCCEEDS.name, doubt);

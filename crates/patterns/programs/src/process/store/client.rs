@@ -36,6 +36,8 @@ pub(in super::super) enum Note {
     Session { reply: Reply, number: i64 },
     Written { reply: Reply, is_first_attempt: bool },
     Read { reply: Reply },
+    Offered { value: String },
+    Seen { reply: Reply, value: String },
     Wrong { reply: Reply, kind: Wrong, text: String },
 }
 
@@ -141,10 +143,12 @@ pub(in super::super) fn start(stage: Stage, plan: &Plan, node: NodeId, seed: u64
         servers.map(|(node, it)| SocketAddrV4::new(Directory::address(node), it.port.unwrap_or(USUAL_PORT))).collect();
     let own = node.index() - servers.len() + 1;
     let socket = Socket::new(Directory::address(node), seed);
+    // The first entry that waits is replaced by one without a command, so it takes a second to get another client's result.
+    let third = if stage.has_reads() { Habit::Reader } else { Habit::Patient };
     let mut client = Client {
         socket: socket.clone(),
         stage,
-        habit: [Habit::Reader, Habit::Patient, Habit::Usual][own % 3],
+        habit: [third, Habit::Patient, Habit::Usual][own % 3],
         current: own % servers.len(),
         servers,
         random: Stream::new(seed, Domain::Client, node.0.into()),
@@ -187,8 +191,10 @@ impl Client {
     async fn work(&mut self) -> Outcome {
         self.begin().await?;
         while self.think().await {
-            let only_reads = self.habit == Habit::Reader && self.stage >= Stage::Reads && self.random.below(3) > 0;
+            let only_reads = self.habit == Habit::Reader && self.stage >= Stage::Disk && self.random.below(3) > 0;
             match self.random.below(9) {
+                // A single server can be wrong only about the write of another client.
+                _ if only_reads && self.stage == Stage::Disk => self.read_shared().await?,
                 _ if only_reads => self.verify().await?,
                 0 | 1 => self.write_own().await?,
                 2 => self.swap_own().await?,
@@ -318,26 +324,36 @@ impl Client {
 
     async fn use_shared(&mut self) -> Outcome {
         let (from, to) = (self.shared.clone(), self.fresh());
-        let log = |socket: &Socket, kind: &str, f: &str, value: Value| {
-            socket.log(json!({ "type": kind, "f": f, "key": SHARED_KEY, "value": value }).to_string());
-        };
+        self.note(&Note::Offered { value: to.clone() });
         if self.random.below(2) == 0 {
-            log(&self.socket, "invoke", "write", number_or_text(&to));
+            self.log_shared("invoke", "write", number_or_text(&to));
             self.write(SHARED_KEY, &to).await?;
-            log(&self.socket, "ok", "write", number_or_text(&to));
+            self.log_shared("ok", "write", number_or_text(&to));
         } else {
-            log(&self.socket, "invoke", "cas", json!([number_or_text(&from), number_or_text(&to)]));
+            self.log_shared("invoke", "cas", json!([number_or_text(&from), number_or_text(&to)]));
             let (_, is_swapped) = self.swap(SHARED_KEY, &from, &to).await?;
-            log(&self.socket, "ok", "cas", is_swapped.into());
+            self.log_shared("ok", "cas", is_swapped.into());
         }
         // A read of its own key after a pause may reach a new leader that has not committed anything yet.
         self.think().await;
         self.verify().await?;
-        log(&self.socket, "invoke", "read", Value::Null);
-        let (_, found) = self.read(SHARED_KEY).await?;
-        log(&self.socket, "ok", "read", found.as_deref().map_or(Value::Null, number_or_text));
-        self.shared = found.unwrap_or(from);
+        self.read_shared().await
+    }
+
+    async fn read_shared(&mut self) -> Outcome {
+        self.log_shared("invoke", "read", Value::Null);
+        let (answer, found) = self.read(SHARED_KEY).await?;
+        self.log_shared("ok", "read", found.as_deref().map_or(Value::Null, number_or_text));
+        if let Some(value) = found {
+            self.note(&Note::Seen { reply: answer.reply, value: value.clone() });
+            self.shared = value;
+        }
         Ok(())
+    }
+
+    /// Adds an event to the history.
+    fn log_shared(&self, kind: &str, f: &str, value: Value) {
+        self.socket.log(json!({ "type": kind, "f": f, "key": SHARED_KEY, "value": value }).to_string());
     }
 }
 

@@ -29,6 +29,8 @@ pub(super) struct Server {
     /// When it last got bytes from each node, and since when it has sent none although it got some.
     pub(super) heard: BTreeMap<NodeId, Time>,
     pub(super) silent_since: Option<Time>,
+    /// When it last sent bytes to another server.
+    pub(super) spoke: Time,
     /// When it has heard from a server with a higher term than its own, at most once for each heartbeat.
     pub(super) outranked: Vec<Time>,
     /// Why a client's last attempt with it has failed.
@@ -151,6 +153,7 @@ impl Cluster {
             _ => None,
         });
         arrived.for_each(|sender| self.hear(node, sender));
+        let servers = self.servers.len();
         let server = &mut self.servers[node.index()];
         if let Some(note) = entry.step.notes.iter().find(|note| note.starts_with(STARTS_AGAIN)) {
             server.disk.restart(note);
@@ -158,9 +161,12 @@ impl Cluster {
             server.restarted = Some(self.now);
             server.silent_since = None;
         }
-        server.disk.follow(&entry.events, &entry.step);
-        if entry.step.packets.iter().any(has_bytes) {
+        server.disk.follow(&entry.events, &entry.step, self.now);
+        for packet in entry.step.packets.iter().filter(|packet| has_bytes(packet)) {
             server.silent_since = None;
+            if Directory::node_at(*packet.to.ip()).index() < servers {
+                server.spoke = self.now;
+            }
         }
         let mut checked = Ok(());
         for line in entry.step.log.iter().filter(|_| self.stage.has_raft()).collect::<Vec<_>>() {

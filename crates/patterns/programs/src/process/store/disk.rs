@@ -1,7 +1,8 @@
 //! How a server has used its disk, as far as that explains what a restart has lost.
 
 use super::super::node::LOST;
-use std::collections::BTreeSet;
+use faultlab_core::engine::Time;
+use std::collections::{BTreeMap, BTreeSet};
 use tether::{DiskRequest, Event, Step};
 
 /// Why a server may have forgotten something in a restart.
@@ -21,7 +22,9 @@ pub(super) struct Disk {
     files: BTreeSet<String>,
     has_synced: bool,
     has_synced_folder: bool,
-    open_syncs: usize,
+    /// When each sync began that has not ended, and the latest that has.
+    open_syncs: BTreeMap<u64, Time>,
+    synced: Option<Time>,
     /// What its last restart has lost, and whether a sync was under way then.
     pub(super) loss: Option<String>,
     was_syncing: bool,
@@ -29,17 +32,20 @@ pub(super) struct Disk {
 }
 
 impl Disk {
-    pub(super) fn follow(&mut self, events: &[Event], step: &Step) {
-        let ended = events.iter().filter(|event| matches!(event, Event::Synced(_))).count();
-        self.open_syncs = self.open_syncs.saturating_sub(ended);
+    pub(super) fn follow(&mut self, events: &[Event], step: &Step, now: Time) {
+        for event in events {
+            if let Event::Synced(number) = event {
+                self.synced = self.synced.max(self.open_syncs.remove(number));
+            }
+        }
         for request in &step.disk {
             match request {
                 DiskRequest::Change(text) => {
                     let written = text.strip_prefix("write ").and_then(|rest| Some(rest.split_once(" of ")?.1));
                     self.files.extend(written.or(text.strip_prefix("create ")).map(String::from));
                 }
-                DiskRequest::SyncOf(_, text) => {
-                    self.open_syncs += 1;
+                DiskRequest::SyncOf(number, text) => {
+                    self.open_syncs.insert(*number, now);
                     self.has_synced = true;
                     self.has_synced_folder |= !self.files.contains(text.trim_start_matches("fsync "));
                 }
@@ -52,7 +58,17 @@ impl Disk {
     pub(super) fn restart(&mut self, note: &str) {
         self.had_earlier_loss |= self.loss.is_some();
         self.loss = note.strip_prefix(LOST).map(|changes| changes.trim_start_matches(": ").to_owned());
-        self.was_syncing = std::mem::take(&mut self.open_syncs) > 0;
+        self.was_syncing = !std::mem::take(&mut self.open_syncs).is_empty();
+    }
+
+    /// Whether it waits for a sync, and nothing that it has written since this time can be durable yet.
+    pub(super) fn is_behind(&self, time: Time) -> bool {
+        !self.open_syncs.is_empty() && self.synced < Some(time)
+    }
+
+    /// Whether its last restart has lost nothing but bytes that it never tried to sync.
+    pub(super) fn lacks_only_a_sync(&self) -> bool {
+        self.cause() == Cause::NoSync && !self.loss.as_deref().is_some_and(has_name)
     }
 
     pub(super) fn has_ever_lost(&self) -> bool {
@@ -60,7 +76,6 @@ impl Disk {
     }
 
     pub(super) fn cause(&self) -> Cause {
-        let has_name = |loss: &str| ["create ", "rename ", "mkdir "].iter().any(|verb| loss.contains(verb));
         match &self.loss {
             _ if self.files.is_empty() => Cause::NothingWritten,
             Some(loss) if has_name(loss) && self.has_synced && !self.has_synced_folder => Cause::FolderNotSynced,
@@ -70,4 +85,9 @@ impl Disk {
             _ => Cause::Unknown,
         }
     }
+}
+
+/// Whether a name in a folder is among the lost changes.
+fn has_name(loss: &str) -> bool {
+    ["create ", "rename ", "mkdir "].iter().any(|verb| loss.contains(verb))
 }

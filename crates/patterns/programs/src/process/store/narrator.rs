@@ -3,6 +3,7 @@
 use super::super::message::Msg;
 use super::Stage;
 use super::cluster::Cluster;
+use super::rules::common;
 use super::status::{Role, Status};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -68,7 +69,7 @@ fn tell_election(node: NodeId, old: &Status, new: &Status, step: &mut Step) {
 }
 
 fn tell_log(node: NodeId, old: &Status, new: &Status, step: &mut Step) {
-    let kept = old.log.iter().zip(&new.log).take_while(|(old, new)| old == new).count();
+    let kept = common(&old.log, &new.log);
     let (term, last) = new.last();
     if kept < old.log.len() {
         step.key(format!("{node} drops its log from entry {} on.", kept + 1));

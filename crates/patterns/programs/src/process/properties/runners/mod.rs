@@ -116,9 +116,9 @@ pub(super) fn may_be_failure(line: &str) -> bool {
     is_progress || is_failure(line) || is_alarm && !is_expected
 }
 
-/// The first exception that Python, Java, Node.js, Ruby or Go has printed. It may have ended a thread or a child, or have been handled.
-pub(super) fn first_exception<'a>(log: &[&'a str]) -> Option<&'a str> {
-    (0..log.len()).find_map(|index| {
+/// The exceptions that Python, Java, Node.js, Ruby or Go has printed. Each may have ended a thread or a child, or have been handled.
+pub(in super::super) fn exceptions<'a>(log: &[&'a str]) -> impl Iterator<Item = &'a str> {
+    (0..log.len()).filter_map(|index| {
         let (line, next) = (log[index], log.get(index + 1).copied().unwrap_or_default());
         if line.ends_with("Traceback (most recent call last):") {
             // Its frames are indented further than its first line, and its message is not.
@@ -202,7 +202,7 @@ mod tests {
             ("Error: lost\n    at buy (t.js:3:9)", Some("Error: lost")),
             ("error: refused\nat last it worked", None),
         ] {
-            assert_eq!(first_exception(&Vec::from_iter(log.lines())), expected);
+            assert_eq!(exceptions(&Vec::from_iter(log.lines())).next(), expected);
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::super::super::message::Msg;
 use super::super::super::properties::{history, seat};
+use super::super::Stage;
 use super::super::client::{Note, Reply, Wrong};
 use super::super::cluster::Cluster;
 use super::super::disk::Cause;
@@ -21,6 +22,8 @@ pub(in super::super) struct Clients {
     sessions: BTreeSet<i64>,
     /// The last write of each client that took effect.
     writes: BTreeMap<NodeId, Write>,
+    /// When each value for the shared key was first sent.
+    offers: BTreeMap<String, Time>,
 }
 
 struct Write {
@@ -49,6 +52,11 @@ pub(in super::super) fn on_note(cluster: &mut Cluster, client: NodeId, note: Not
             if is_first_attempt { check_write(cluster, client, reply) } else { Ok(()) }
         }
         Note::Read { reply } => check_read(cluster, client, reply),
+        Note::Offered { value } => {
+            cluster.clients.offers.insert(value, cluster.now);
+            Ok(())
+        }
+        Note::Seen { reply, value } => check_durability(cluster, client, reply, &value),
         Note::Wrong { reply, kind, text } => {
             let text = format!("{client} asked {}: {text}", reply.node());
             let has_stepped_down = cluster.stage.has_raft() && cluster.server(reply.node()).changed > reply.asked();
@@ -86,6 +94,10 @@ fn check_read(cluster: &Cluster, client: NodeId, reply: Reply) -> Checked {
     if !cluster.stage.has_raft() || status_of(cluster, server)?.role != Role::Leader {
         return Ok(());
     }
+    if let Some(why) = successor(cluster, reply) {
+        let text = format!("{server} answers a read of {client} that was sent when it had been replaced; {why}");
+        return violated(&ANSWERS, "reads-without-majority", text);
+    }
     let is_recent = |time: Time| time >= reply.asked() || time + CUT_OFF > cluster.now;
     let heard = &cluster.server(server).heard;
     let peers = heard.iter().filter(|(peer, time)| peer.index() < cluster.servers.len() && is_recent(**time));
@@ -96,6 +108,25 @@ fn check_read(cluster: &Cluster, client: NodeId, reply: Reply) -> Checked {
     violated(&ANSWERS, "reads-without-majority", format!("{text}; it would not know if it had been replaced"))
 }
 
+/// Which server led a higher term than that of the one that has answered, already when that one was asked.
+fn successor(cluster: &Cluster, reply: Reply) -> Option<String> {
+    let own = cluster.server(reply.node()).status.as_ref()?.term;
+    let (term, leader) = cluster.leaders().rfind(|(term, leader)| *term > own && leader.since <= reply.asked())?;
+    Some(format!("{} leads term {term}", leader.node))
+}
+
+/// A power failure would take such a value back, but hardly ever between the two reads that would show it.
+fn check_durability(cluster: &Cluster, client: NodeId, reply: Reply, value: &str) -> Checked {
+    let server = reply.node();
+    match cluster.clients.offers.get(value) {
+        Some(sent) if cluster.stage == Stage::Disk && cluster.server(server).disk.is_behind(*sent) => {
+            let text = format!("{client} reads {value:?} from {server}, which still waits for the sync of that write");
+            violated(&ANSWERS, "reads-before-sync", text)
+        }
+        _ => Ok(()),
+    }
+}
+
 /// The reason for a stale read, if the server was in no state to answer it.
 fn explain_read(cluster: &Cluster, reply: Reply, text: &str) -> Checked {
     if !cluster.stage.has_raft() {
@@ -103,14 +134,11 @@ fn explain_read(cluster: &Cluster, reply: Reply, text: &str) -> Checked {
     }
     let server = reply.node();
     let status = status_of(cluster, server)?;
-    let successor = cluster.leaders().rfind(|(term, leader)| *term > status.term && leader.since <= reply.asked());
     let committed = cluster.committed_at.partition_point(|time| *time <= reply.asked());
     // A leader may have learnt of its successor right after it answered.
     let has_just_changed = cluster.server(server).changed > reply.asked();
-    let (mistake, why) = match (status.role, successor) {
-        (Role::Leader, Some((term, leader))) => {
-            ("reads-without-majority", format!("{} leads term {term}", leader.node))
-        }
+    let (mistake, why) = match (status.role, successor(cluster, reply)) {
+        (Role::Leader, Some(why)) => ("reads-without-majority", why),
         (Role::Leader, None) if status.commit < committed => (
             "reads-before-first-commit",
             format!("{server} knew of {} of {committed} committed entries", status.commit),

@@ -3,6 +3,7 @@
 use super::super::Stage;
 use super::super::cluster::Cluster;
 use super::super::status::Role;
+use super::settling::check_heartbeats;
 use super::{Change, Checked, RAFT, forgotten, violated};
 use faultlab_core::engine::NodeId;
 use std::collections::BTreeSet;
@@ -20,6 +21,7 @@ pub(super) fn check_deference(cluster: &Cluster, node: NodeId) -> Checked {
     match &server.status {
         Some(status) if status.role == Role::Leader && server.outranked.len() >= ENOUGH => {
             let (term, since) = (status.term, server.outranked[0]);
+            check_heartbeats(cluster, node)?;
             let text = format!("{node} still leads term {term}, although it has heard from higher terms since {since}");
             violated(&RAFT, "old-leader-stays", text)
         }

@@ -18,7 +18,7 @@ pub(super) use answers::{Clients, on_note};
 
 use super::super::message::{Msg, excerpt};
 use super::super::node::finding;
-use super::super::properties::seat;
+use super::super::properties::{exceptions, seat};
 use super::Stage;
 use super::cluster::Cluster;
 use super::disk::Cause;
@@ -94,7 +94,11 @@ pub(super) fn on_step(cluster: &Cluster, node: NodeId, step: &Step, world: &Worl
     }
     let why = finding(&log).unwrap_or_else(|| "it logged nothing".into());
     let is_starting = server.heard.values().all(|time| Some(*time) < server.restarted);
-    let mistake = if is_starting && server.disk.has_ever_lost() { "fails-on-torn-record" } else { "ends-by-itself" };
+    let mistake = match is_starting {
+        true if server.disk.has_ever_lost() => "fails-on-torn-record",
+        true => "fails-at-restart",
+        false => "ends-by-itself",
+    };
     violated(&SETTLES, mistake, format!("{node} ended ({how}): {why}"))
 }
 
@@ -102,14 +106,10 @@ pub(super) fn on_step(cluster: &Cluster, node: NodeId, step: &Step, world: &Worl
 pub(super) fn exception(cluster: &Cluster, world: &World<Msg>) -> Option<String> {
     let is_usual =
         |line: &str| ["Connect", "BrokenPipe", "Timeout", "Socket", "IOExc"].iter().any(|it| line.contains(it));
-    let is_message = |line: &str| {
-        let first = line.split(' ').next().unwrap_or_default();
-        first.ends_with("Error:") || line.starts_with("Exception in thread \"")
-    };
     let session = seat(world).session();
     (0..cluster.servers.len() as u32).map(NodeId).find_map(|node| {
         session.tape.read_log(node, session.steps(), |log| {
-            let line = log.iter().find(|line| is_message(line) && !is_usual(line))?;
+            let line = exceptions(log).find(|line| !is_usual(line))?;
             Some(format!("{node} has logged `{}`, which may be the real cause", excerpt(line)))
         })
     })
@@ -147,8 +147,10 @@ fn forgotten(cluster: &Cluster, node: NodeId, property: &'static Property, usual
     let disk = &cluster.server(node).disk;
     let mistake = match disk.cause() {
         Cause::NothingWritten => "nothing-saved",
-        Cause::NoSync => "no-sync",
         Cause::FolderNotSynced => "folder-not-synced",
+        // Only a snapshot makes a server replace its files.
+        _ if cluster.stage == Stage::Snapshots && !disk.lacks_only_a_sync() => "snapshot-not-atomic",
+        Cause::NoSync => "no-sync",
         // Later stages have other reasons to forget, and this mistake would have shown before them.
         Cause::TornRecord if cluster.stage == Stage::Disk => "writes-behind-torn-record",
         Cause::TornRecord | Cause::Unknown => usual,
@@ -158,7 +160,7 @@ fn forgotten(cluster: &Cluster, node: NodeId, property: &'static Property, usual
 }
 
 /// How many entries two logs have in common from their beginning.
-fn common(one: &[Term], other: &[Term]) -> usize {
+pub(super) fn common(one: &[Term], other: &[Term]) -> usize {
     one.iter().zip(other).take_while(|(one, other)| one == other).count()
 }
 

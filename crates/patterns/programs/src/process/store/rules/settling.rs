@@ -39,7 +39,9 @@ pub(super) fn check_peace(&Change { cluster, node, old, new, .. }: &Change, worl
     else {
         return Ok(());
     };
+    check_contact(cluster)?;
     check_silence(cluster, leader.node)?;
+    check_heartbeats(cluster, leader.node)?;
     let text = format!("{node} begins an election, although {} leads term {} and can reach it", leader.node, old.term);
     violated(&SETTLES, "needless-election", text)
 }
@@ -68,8 +70,36 @@ pub(super) fn check(cluster: &Cluster, world: &World<Msg>, findings: &mut Findin
         let text = format!("{client} still waits for an answer; {}", refusals.collect::<Vec<_>>().join("; "));
         checked = checked.and(violated(&SETTLES, "no-answer", text));
     }
-    // A server that hangs explains whatever else is wrong.
-    checked.or_else(|finding| up.iter().try_for_each(|node| check_silence(cluster, *node)).and(Err(finding)))
+    // Servers without contact, or one that hangs, explain whatever else is wrong.
+    checked.or_else(|finding| {
+        check_contact(cluster)?;
+        up.iter().try_for_each(|node| check_silence(cluster, *node))?;
+        Err(finding)
+    })
+}
+
+/// Whether no server has changed its role or its term for long.
+fn is_idle(cluster: &Cluster) -> bool {
+    cluster.servers.iter().all(|server| server.changed + SILENCE <= cluster.now)
+}
+
+/// Whether servers that hold elections get any messages. This and the next two only name the cause of another finding.
+fn check_contact(cluster: &Cluster) -> Checked {
+    let heard = cluster.servers.iter().flat_map(|server| &server.heard);
+    let last = heard.filter(|(sender, _)| sender.index() < cluster.servers.len()).map(|(_, time)| *time).max();
+    if is_idle(cluster) || cluster.servers.len() == 1 || last.unwrap_or(Time::ZERO) + SILENCE > cluster.now {
+        return Ok(());
+    }
+    violated(&SETTLES, "peers-unreachable", format!("no server has got a message from another for {SILENCE}"))
+}
+
+/// A leader that has passed the stage of heartbeats hangs if they end, even if its handlers still time out.
+pub(super) fn check_heartbeats(cluster: &Cluster, leader: NodeId) -> Checked {
+    let last = cluster.server(leader).spoke;
+    if cluster.stage == Stage::Election || last + ESTABLISHED > cluster.now {
+        return Ok(());
+    }
+    violated(&SETTLES, "hangs", format!("{leader} leads, and has sent nothing to another server since {last}"))
 }
 
 fn check_silence(cluster: &Cluster, node: NodeId) -> Checked {
@@ -137,7 +167,6 @@ fn check_follower((leader, leading): (NodeId, &Status), (node, status): (NodeId,
 fn explain_vacancy(cluster: &Cluster) -> Checked {
     let held = cluster.elections.iter().rev().filter(|(_, election)| !election.candidates.is_empty());
     let last: Vec<(_, &Election)> = held.take(3).collect();
-    let is_idle = cluster.servers.iter().all(|server| server.changed + SILENCE <= cluster.now);
     let winner = |election: &Election| {
         election.candidates.keys().copied().find(|node| election.voters(*node).count() >= cluster.majority())
     };
@@ -146,7 +175,9 @@ fn explain_vacancy(cluster: &Cluster) -> Checked {
     let (mistake, why) = match (last.first(), ignored) {
         (_, Some((term, node))) => ("ignores-majority", format!("although {node} had a majority in term {term}")),
         (None, _) => ("never-times-out", "and none has become a candidate".into()),
-        (Some((term, _)), _) if is_idle => ("never-times-out", format!("and no election has followed term {term}")),
+        (Some((term, _)), _) if is_idle(cluster) => {
+            ("never-times-out", format!("and no election has followed term {term}"))
+        }
         (Some((term, _)), _) if last.iter().all(|(_, election)| election.candidates.len() > 1) => {
             ("split-votes", format!("since candidates have split the votes up to term {term}"))
         }
