@@ -24,7 +24,8 @@ fn client_go() -> ProfileInfo {
         .difference(
             "After many failures a real operator rests much longer. For that write longest_backoff = \"1000s\".",
         )
-        .difference_under(&["pause"], 
+        .difference_under(
+            &["pause"],
             "A leader whose lease ran out during a pause stops when it wakes. client-go counts RenewDeadline from its \
              next try to renew, so it works for another 10 s beside the new leader. The bug `keeps-leading` comes close.",
         )

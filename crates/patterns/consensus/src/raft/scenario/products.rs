@@ -96,10 +96,12 @@ fn hashicorp() -> ProfileInfo {
             "With reads = \"lease\" a leader looks at its lease for each read. Consul's default mode does not, so there \
              a leader that was paused can give a stale answer before it steps down.",
         )
-        .difference_under(&["stall"], 
+        .difference_under(
+            &["stall"],
             "A leader that is cut off steps down even while its disk has stalled. The library waits for the disk first.",
         )
-        .difference_under(&["crash", "partition"], 
+        .difference_under(
+            &["crash", "partition"],
             "A follower that returns gets its entries at once. The library waits up to 10 s between failed appends, so \
              in a quick rolling restart writes can stall for that long, without an election.",
         )
