@@ -257,7 +257,7 @@ fn usual_time(config: &Config, target: &str, depth: u32) -> Span {
     let median = |latency: &Latency| latency.distribution().draw(1 << 63);
     let wait = endpoint.and_then(|endpoint| endpoint.wait.as_ref()).or(service.wait.as_ref());
     let work = endpoint.and_then(|endpoint| endpoint.time.as_ref()).unwrap_or(&service.time);
-    let mut time = median(work) + wait.map_or(Span::ZERO, median);
+    let mut time = median(work) + wait.filter(|_| !service.waits_without_worker()).map_or(Span::ZERO, median);
     if depth > 0 && service.blocking && service.cache.is_none() {
         for stage in endpoint.map_or(&service.calls, |endpoint| &endpoint.calls) {
             let certain = stage.calls().filter(|call| call.share == Share::ALWAYS);

@@ -16,13 +16,28 @@ fn client_go() -> ProfileInfo {
         .title("The work queue and the leader election of Kubernetes' client-go")
         .also(&["kubernetes"])
         .read("kubernetes/client-go", "commit 32ce75a of 2026-07-24")
-        .value("lease", ELECTION, "LeaseDuration of core clients; RenewDeadline and RetryPeriod follow from it")
+        .value("lease", ELECTION, "LeaseDuration of core clients")
         .value("backoff", LIMITERS, "the first delay, which doubles")
         .constant("time for one token", TOKEN, LIMITERS, "the rate of the bucket")
         .constant("tokens in the bucket", BUCKET.as_nanos() / TOKEN.as_nanos(), LIMITERS, "its burst")
         .assumed("longest_backoff", "shorter than the 1,000 s of client-go, so that a short run recovers")
         .difference(
             "After many failures a real operator rests much longer. For that write longest_backoff = \"1000s\".",
+        )
+        .difference_under(
+            &["crash", "pause", "partition"],
+            "A leader renews after 2/15 of `lease`, and stops after 2/3 of it. In client-go these are settings of their \
+             own, RetryPeriod and RenewDeadline, so a longer LeaseDuration alone does not help a leader through an outage.",
+        )
+        .difference_under(
+            &["crash"],
+            "A leader that restarts takes its lease back at once. Most real operators have a new identity after each \
+             start, and wait until the lease has run out.",
+        )
+        .difference_under(
+            &["crash", "pause", "partition"],
+            "A standby looks at the lease every 2 s. client-go waits 2 to 4.4 s each time, so it can take 24 s to replace \
+             a leader.",
         )
         .difference_under(
             &["pause"],
@@ -39,6 +54,10 @@ fn client_go() -> ProfileInfo {
             "An operator that loses the lease stands by. client-go's Run returns, and most operators exit.",
         )
         .difference("A leader stops 10 s after its last renewal. client-go waits RetryPeriod first, and so stops after 12 s.")
-        .difference("Watches have short timeouts and frequent bookmarks.")
+        .difference("Requests have no rate limit. A client of client-go sends 5 a second, after a burst of 10, unless you set QPS.")
+        .difference(
+            "Watches have short timeouts and frequent bookmarks. After a failed list, client-go waits 0.8 to 1.6 s at \
+             first, and in a long outage 30 to 60 s.",
+        )
         .difference("The store is one server. In Kubernetes it is an etcd cluster.")
 }

@@ -161,8 +161,9 @@ impl CallSettings {
         if self.total_timeout.is_none() {
             all.total_timeout = all.total_timeout.map(|total| total.max(self.timeout.unwrap_or(total)));
         }
-        // A deadline of gRPC covers all attempts.
+        // gRPC has one deadline for all attempts, whichever of the two settings the file uses for it.
         if matches!(profile, CallProfile::GoZero | CallProfile::GrpcGo) {
+            all.timeout = self.timeout.or(self.total_timeout).or(all.timeout);
             all.total_timeout = all.total_timeout.or(all.timeout.filter(|timeout| *timeout < Span::MAX));
         }
         // Istio retries at the same instance where keys choose it.

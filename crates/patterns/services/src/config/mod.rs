@@ -126,7 +126,8 @@ faultlab_kit::settings! {
         /// How much memory each instance has, as in { limit = "512Mi", base = "200Mi", per_request = "1Mi" }: any amount.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub memory: Option<Brief<Memory>>,
-        /// How long a request waits after its `time`, as for a disk. It holds its worker meanwhile, and needs no core.
+        /// How long a request waits after its `time`, as for a disk. It needs no core, and holds its worker, except with the
+        /// profiles "go-zero" and "grpc-go".
         #[serde(skip_serializing_if = "Option::is_none")]
         pub wait: Option<Latency>,
         /// The share of requests that fail.
@@ -316,6 +317,11 @@ impl Service {
     pub fn is_operated(&self) -> bool {
         let operated = self.probe.is_some() || self.scale.is_some() || self.release.is_some();
         operated || self.healing.is_some() || self.directory.is_some() || self.is_supervised()
+    }
+
+    /// Whether a request gives its worker back during its `wait`, as a goroutine gives back its thread.
+    pub(crate) fn waits_without_worker(&self) -> bool {
+        !self.blocking && matches!(self.profile, Some(ServiceProfile::GoZero | ServiceProfile::GrpcGo))
     }
 
     /// How many cores an instance can keep busy in the long run, if that is limited.

@@ -197,7 +197,7 @@ impl Instance {
         self.queue.len() + self.delayed.len()
     }
 
-    /// How many requests are here without a worker, because their calls are under way.
+    /// How many requests are here without a worker, because their calls are under way or they `wait`.
     pub fn calling(&self) -> usize {
         self.jobs.len().saturating_sub(self.busy as usize)
     }

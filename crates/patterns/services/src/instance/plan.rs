@@ -84,6 +84,8 @@ pub(crate) struct Options {
     /// By endpoint: how long a request waits after its work, and how many requests there may be.
     pub(crate) waits: Vec<Option<Distribution>>,
     pub(crate) bulkheads: Vec<Option<u32>>,
+    /// Whether a request gives its worker back during its `wait`.
+    pub(crate) waits_without_worker: bool,
     /// Whether it goes on with a request that its caller has cancelled.
     pub(crate) ignores_cancel: bool,
     /// Whether it cancels a request by itself when the caller's time is up, as a gRPC server does.

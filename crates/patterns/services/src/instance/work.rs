@@ -70,7 +70,11 @@ impl Instance {
         let has_waited = job.done.replace(ctx.steady()).is_some();
         if let Some(Some(wait)) = self.options.waits.get(asked.endpoint as usize).filter(|_| !has_waited) {
             let wait: Span = wait.draw(ctx.choose(u64::MAX));
-            return ctx.arm(Timer::Work(place), wait);
+            ctx.arm(Timer::Work(place), wait);
+            if self.options.waits_without_worker {
+                self.free_worker(id, ctx);
+            }
+            return;
         }
         self.calls.deeds.push(NodeEvent::Worked { job: id, asked });
         let fails = !self.reads(asked.key, ctx)

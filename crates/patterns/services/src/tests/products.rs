@@ -75,6 +75,26 @@ fn grpc_retries_while_no_instance_has_a_connection() {
 }
 
 #[test]
+fn a_total_timeout_alone_is_the_deadline_of_go_zero() {
+    let services = "[config.services]\nshop = { workers = 100, time = '3s' }\n[workload]\npace = { rate = '5/s' }";
+    let report = run_for("10s", &format!("{services}\n[config.calls]\nprofile = 'go-zero'\ntotal_timeout = '6s'"));
+    assert!(report.stats.ok > 20);
+    assert_eq!(report.stats.failed, 0);
+}
+
+/// A hundred requests wait at any time, which is ten times the number of workers.
+#[test]
+fn a_goroutine_that_waits_needs_no_worker() {
+    let failed = |service: &str| {
+        let service = format!("[config.services]\nshop = {{ {service}, wait = '500ms' }}");
+        run_for("5s", &format!("{service}\n[workload]\npace = {{ rate = '200/s' }}")).stats.failed
+    };
+    assert_eq!(failed("profile = 'grpc-go'"), 0);
+    assert_eq!(failed("profile = 'go-zero'"), 0);
+    assert!(failed("blocking = false") > 500);
+}
+
+#[test]
 fn a_hedge_does_not_move_a_grpc_caller() {
     let services = "[config.services]\nshop = { instances = 2, time = '10ms' }";
     let calls = "[config.calls]\nprofile = 'grpc-go'\nhedge = '50ms'";

@@ -103,6 +103,7 @@ fn options(table: &Service) -> Options {
         warmup: table.warmup.map(|warmup| warmup.0),
         waits: waits.map(|wait| wait.map(|wait| wait.distribution().clone())).collect(),
         bulkheads: bulkheads.collect(),
+        waits_without_worker: table.waits_without_worker(),
         ignores_cancel: !table.cancellable,
         keeps_deadlines: table.cancellable && table.profile == Some(ServiceProfile::GrpcGo),
         cpu_limit: table.cpu_limit,

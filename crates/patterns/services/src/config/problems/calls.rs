@@ -95,7 +95,7 @@ impl Found<'_> {
 }
 
 fn ageless() -> Wrong {
-    let message = "`max_connection_age` does nothing: the balancer chooses an instance for each request".to_owned();
+    let message = "`max_connection_age` does nothing: only the balancer \"per-connection\" connects anew".to_owned();
     ("max_connection_age", message, "set balancer = \"per-connection\", or leave `max_connection_age` out")
 }
 

@@ -44,9 +44,21 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
         .rule("An instance without a connection gets no requests, and a request that was never sent is no attempt.", "stream.go")
         .rule("`timeout` is the deadline of the whole call, so no retry follows a timeout.", "stream.go")
         .rule("If no instance has a connection, the attempt fails at once, and can be retried after the `backoff`.", "picker_wrapper.go")
-        .difference("The waits between tries to connect double and have no jitter. grpc-go multiplies by 1.6, plus or minus 20 %.")
+        .difference_under(
+            &["crash"],
+            "The waits between tries to connect double and have no jitter. grpc-go multiplies by 1.6, plus or minus 20 %, \
+             so after a long outage it connects at another time.",
+        )
         .difference("A caller learns of a lost connection from its next request. grpc-go learns of it at once.")
-        .difference_under(&["surge"], "Callers learn of new instances. grpc-go's DNS resolver looks again only when a connection breaks, so new instances may get no traffic.")
+        .difference_under(
+            &["pause", "partition", "one_way"],
+            "A connection opens at once, even to an instance that hangs. grpc-go uses a new connection only after the \
+             server has answered on it, and pick_first tries the next address after 250 ms.",
+        )
+        .difference_under(
+            &["pause", "partition", "one_way"],
+            "A silent connection stays open. With keepalive pings, which are off by default, grpc-go closes it.",
+        )
         .difference("With a `total_timeout`, `timeout` is for each attempt. In grpc-go that takes retries in your own code.")
         .difference("`retries` has no upper limit. grpc-go makes at most five attempts, unless WithMaxCallAttempts allows more.")
         .difference("grpc-go has no hedging. With `hedge`, the copy goes to another instance, as over a second connection.")
@@ -70,7 +82,13 @@ fn go_zero() -> ProfileInfo {
             "zrpc/internal/clientinterceptors/breakerinterceptor.go",
         )
         .difference("Every `error` counts against the breaker. go-zero accepts codes such as UNKNOWN and NOT_FOUND.")
-        .difference("There is one breaker for each service. go-zero has one for each method.");
+        .difference("There is one breaker for each service. go-zero has one for each method.")
+        .difference("A caller uses all instances. go-zero's resolvers give each client at most 32, drawn at random.")
+        .difference_under(
+            &["crash"],
+            "A caller remembers the latency of each instance. go-zero forgets all of them whenever a connection opens \
+             or breaks.",
+        );
     with_grpc(info)
 }
 
@@ -82,6 +100,12 @@ fn grpc_go() -> ProfileInfo {
         .unset("eject", OUTLIERS, "only with an outlier detection policy")
         .rule("A caller stays with its instance until the connection fails.", "balancer/pickfirst/pickfirst.go")
         .rule("The share of ejected instances is rounded up: 10 % of 15 are two.", OUTLIERS)
+        .difference_under(
+            &["surge"],
+            "Callers learn of new instances. grpc-go's DNS resolver looks again only when a connection breaks, so new \
+             instances may get no traffic.",
+        )
+        .difference("`eject` can count failures in a row, as in eject = 5. grpc-go goes only by rates.")
         .difference("Retry throttling and a server's pushback are not modelled. `budget` comes close to the first.");
     with_ejection(info, CallProfile::GrpcGo, OUTLIERS)
 }

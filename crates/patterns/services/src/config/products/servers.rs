@@ -5,8 +5,9 @@ use crate::config::{Service, ServiceProfile};
 use faultlab_scenario::ProfileInfo;
 
 const GOROUTINES: &str = "each request has a goroutine, so `workers` stands for the cores";
-const WITH_CORES: &str =
-    "`workers` bounds the requests that compute at once. To let all share the CPU, set `cores` and many `workers`.";
+const WITH_CORES: &str = "A request computes during its `time`, and at most `workers` do so at once: 10 unless you set it. \
+     Write the time in which a handler only sleeps or waits as `wait`, which needs no worker. To let all requests \
+     share the CPU, set `cores` and many `workers`.";
 
 fn server(name: &'static str, profile: ServiceProfile) -> ProfileInfo {
     ProfileInfo::new(name, "config.services.NAME", Some(name), &Service::of(Some(profile)), &Service::default())
