@@ -27,6 +27,7 @@ pub(super) use application::{Application, remotes};
 pub(super) use logs::REPORTED;
 pub(super) use measures::MEASURES;
 pub(super) use operations::history;
+pub(super) use recovery::runs;
 pub(super) use runners::exceptions;
 pub(super) use statements::{STATED, is_statement};
 pub(super) use witness::Failed;

@@ -35,7 +35,8 @@ fn restarts(world: &World<Msg>, server: NodeId) -> Restarts {
     (world.incarnation(server), world.actor::<Remote>(server).map_or(0, |remote| remote.life.restarts))
 }
 
-fn runs(world: &World<Msg>, node: NodeId) -> bool {
+/// Whether a node has power, and its program has not ended.
+pub(in super::super) fn runs(world: &World<Msg>, node: NodeId) -> bool {
     world.is_up(node) && world.actor::<Remote>(node).is_none_or(|remote| remote.life.phase == Phase::Running)
 }
 

@@ -9,8 +9,12 @@ use tether::{DiskRequest, Event, Step};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cause {
     NothingWritten,
+    /// It has lost only bytes that it never tried to sync.
     NoSync,
+    /// It has lost the name of a file, and has never synced a folder.
     FolderNotSynced,
+    /// It has lost the name of a file, although it syncs a folder at other times, or syncs nothing at all.
+    NameNotSynced,
     /// An earlier power failure has cut a write short.
     TornRecord,
     /// The disk has kept what it was given.
@@ -66,11 +70,6 @@ impl Disk {
         !self.open_syncs.is_empty() && self.synced < Some(time)
     }
 
-    /// Whether its last restart has lost nothing but bytes that it never tried to sync.
-    pub(super) fn lacks_only_a_sync(&self) -> bool {
-        self.cause() == Cause::NoSync && !self.loss.as_deref().is_some_and(has_name)
-    }
-
     pub(super) fn has_ever_lost(&self) -> bool {
         self.had_earlier_loss || self.loss.is_some()
     }
@@ -80,6 +79,7 @@ impl Disk {
             _ if self.files.is_empty() => Cause::NothingWritten,
             Some(loss) if has_name(loss) && self.has_synced && !self.has_synced_folder => Cause::FolderNotSynced,
             // A right server loses the write whose sync it waits for.
+            Some(loss) if !self.was_syncing && has_name(loss) => Cause::NameNotSynced,
             Some(_) if !self.was_syncing => Cause::NoSync,
             _ if self.had_earlier_loss => Cause::TornRecord,
             _ => Cause::Unknown,

@@ -1,6 +1,7 @@
 //! The servers of a store in tables, and their elections and logs in sentences.
 
 use super::super::message::Msg;
+use super::super::properties::runs;
 use super::Stage;
 use super::cluster::Cluster;
 use super::rules::common;
@@ -9,7 +10,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const SERVERS: &str = "Servers";
 const LOGS: &str = "Terms of the entries; committed ones are coloured";
@@ -17,11 +18,13 @@ const LOGS: &str = "Terms of the entries; committed ones are coloured";
 pub(in super::super) struct Story {
     cluster: Cluster,
     told: BTreeMap<NodeId, Status>,
+    /// The servers whose last status is that of a process that has ended.
+    down: BTreeSet<NodeId>,
 }
 
 impl Story {
     pub(in super::super) fn new(stage: Stage) -> Option<Self> {
-        stage.has_raft().then(|| Self { cluster: Cluster::new(stage), told: BTreeMap::new() })
+        stage.has_raft().then(|| Self { cluster: Cluster::new(stage), told: BTreeMap::new(), down: BTreeSet::new() })
     }
 }
 
@@ -37,14 +40,16 @@ impl Narrator<Msg> for Story {
             }
         }
         for (node, new) in self.cluster.statuses() {
-            if self.told.get(&node) != Some(new) {
+            let is_down = !runs(world, node) || self.cluster.server(node).is_restarted;
+            let has_turned = if is_down { self.down.insert(node) } else { self.down.remove(&node) };
+            if has_turned || self.told.get(&node) != Some(new) {
                 let old = self.told.insert(node, new.clone()).unwrap_or_default();
                 // A finding tells the same in more words.
                 if checked.is_ok() {
                     tell_election(node, &old, new, step);
                     tell_log(node, &old, new, step);
                 }
-                show(node, new, step);
+                show(node, new, is_down, step);
             }
         }
         if let Err(finding) = checked {
@@ -87,13 +92,15 @@ fn tell_log(node: NodeId, old: &Status, new: &Status, step: &mut Step) {
     }
 }
 
-fn show(node: NodeId, status: &Status, step: &mut Step) {
-    let ink = match status.role {
-        Role::Leader => Ink::Done,
-        Role::Candidate => Ink::Pending,
-        Role::Follower => Ink::Plain,
+fn show(node: NodeId, status: &Status, is_down: bool, step: &mut Step) {
+    let word = status.role.word();
+    let role = match status.role {
+        _ if is_down => Cell::new(format!("down, was {word}"), Ink::Quiet),
+        Role::Leader => Cell::new(word, Ink::Done),
+        Role::Candidate => Cell::new(word, Ink::Pending),
+        Role::Follower => Cell::new(word, Ink::Plain),
     };
-    let mut cells = vec![Cell::new(status.role.word(), ink), Cell::new(format!("term {}", status.term), Ink::Plain)];
+    let mut cells = vec![role, Cell::new(format!("term {}", status.term), Ink::Plain)];
     cells.extend(status.vote.map(|choice| Cell::new(format!("voted for {choice}"), Ink::Quiet)));
     cells.extend((status.commit > 0).then(|| Cell::new(format!("commit {}", status.commit), Ink::Quiet)));
     step.show(SERVERS, &node.to_string(), cells);

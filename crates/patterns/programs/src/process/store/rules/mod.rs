@@ -148,9 +148,10 @@ fn forgotten(cluster: &Cluster, node: NodeId, property: &'static Property, usual
     let mistake = match disk.cause() {
         Cause::NothingWritten => "nothing-saved",
         Cause::FolderNotSynced => "folder-not-synced",
-        // Only a snapshot makes a server replace its files.
-        _ if cluster.stage == Stage::Snapshots && !disk.lacks_only_a_sync() => "snapshot-not-atomic",
         Cause::NoSync => "no-sync",
+        // The earlier stages have passed, so what is new is the likely cause.
+        _ if cluster.stage == Stage::Snapshots => "snapshot-not-atomic",
+        Cause::NameNotSynced => "no-sync",
         // Later stages have other reasons to forget, and this mistake would have shown before them.
         Cause::TornRecord if cluster.stage == Stage::Disk => "writes-behind-torn-record",
         Cause::TornRecord | Cause::Unknown => usual,
