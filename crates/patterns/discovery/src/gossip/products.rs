@@ -108,6 +108,11 @@ fn with_serf(info: ProfileInfo) -> ProfileInfo {
         .read("hashicorp/serf", "commit a24f620 of 2026-06-30, after 0.10.2")
         .value("reconnect_interval", "serf/config.go", "ReconnectInterval")
         .value("throttle_reconnects", "serf/serf.go", "reconnect")
+        .difference_under(
+            &["partition", "one_way"],
+            "Members try to reach the dead again, as Serf does. With memberlist alone, the sides of a partition of more \
+             than about 30 s stay apart until your program joins them again. The bug `no-reconnect` shows that.",
+        )
         .difference("There is no second ping over TCP.")
         .difference(
             "A helper's nack leaves in time to arrive within the period. memberlist sends it after ProbeTimeout, \

@@ -56,9 +56,11 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
              server has answered on it, and pick_first tries the next address after 250 ms.",
         )
         .difference_under(
-            &["pause", "partition", "one_way"],
-            "A silent connection stays open. With keepalive pings, which are off by default, grpc-go closes it.",
+            &["partition", "one_way"],
+            "New calls get through as soon as a partition ends. In grpc-go they share one connection, and wait for the \
+             next retransmission of TCP, so the outage can last twice as long as the partition.",
         )
+        .difference("A silent connection stays open. With keepalive pings, which are off by default, grpc-go closes it.")
         .difference("With a `total_timeout`, `timeout` is for each attempt. In grpc-go that takes retries in your own code.")
         .difference("`retries` has no upper limit. grpc-go makes at most five attempts, unless WithMaxCallAttempts allows more.")
         .difference("grpc-go has no hedging. With `hedge`, the copy goes to another instance, as over a second connection.")

@@ -33,6 +33,10 @@ pub(super) fn all() -> Vec<ProfileInfo> {
                 "A request may take as long as its caller waits. A go-zero server ends it after its own timeout, 2s for \
                  RPC and 3s for REST, and has a breaker of its own.",
             )
+            .difference(
+                "An instance that is removed cuts its open requests off. go-zero goes on with them for up to 5.5 s: for \
+                 that write shutdown = { pre_stop = \"1s\", grace = \"5500ms\" }.",
+            )
             .difference(WITH_CORES),
         server("grpc-go", ServiceProfile::GrpcGo)
             .title("grpc-go's servers")
@@ -45,6 +49,7 @@ pub(super) fn all() -> Vec<ProfileInfo> {
                 "internal/transport/http2_server.go",
             )
             .difference("A cancelled request stops at once. A real handler stops when it next looks at its context.")
+            .difference("An instance that is removed cuts its open requests off. If yours calls GracefulStop, set `shutdown`.")
             .difference(WITH_CORES),
         server("tomcat", ServiceProfile::Tomcat)
             .title("Tomcat, as in Spring Boot")
