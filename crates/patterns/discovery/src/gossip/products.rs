@@ -110,8 +110,9 @@ fn with_serf(info: ProfileInfo) -> ProfileInfo {
         .value("throttle_reconnects", "serf/serf.go", "reconnect")
         .difference_under(
             &["partition", "one_way"],
-            "Members try to reach the dead again, as Serf does. With memberlist alone, the sides of a partition of more \
-             than about 30 s stay apart until your program joins them again. The bug `no-reconnect` shows that.",
+            "Members try to reach the dead again, as Serf does. With memberlist alone, sides that have declared each \
+             other dead stay apart until your program joins them again. In a small cluster a partition of 10 s can be \
+             enough. To model that, write bug = \"no-reconnect\".",
         )
         .difference("There is no second ping over TCP.")
         .difference(

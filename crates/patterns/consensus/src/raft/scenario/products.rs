@@ -6,6 +6,10 @@ use faultlab_scenario::ProfileInfo;
 const EMBED: &str = "server/embed/config.go";
 const SERVER: &str = "server/etcdserver/server.go";
 const RANGE: &str = "`election_timeout` is the range that servers draw from. For the product's 5 s write \"5s..10s\".";
+const SNAPSHOTS: &str = "`snapshot_work` stops the whole server, which can cause elections. In the product heartbeats \
+     go on during a snapshot, so leave `snapshot_work` at 0s.";
+const LOSS: &str = "A lost message is repeated only after a timeout of Raft or of the client. The product uses TCP, which \
+     mostly repeats it sooner, so it suffers less from a lossy network.";
 
 pub(super) fn all() -> Vec<ProfileInfo> {
     vec![etcd(), hashicorp()]
@@ -58,6 +62,8 @@ fn etcd() -> ProfileInfo {
         )
         .difference("A member that has lost its disk joins again by itself. In etcd it must be removed and added anew.")
         .difference(RANGE)
+        .difference(SNAPSHOTS)
+        .difference(LOSS)
         .difference(
             "Repeated writes are recognised by the client's session. etcd has no such sessions, so a write that \
              is repeated can apply twice.",
@@ -106,6 +112,8 @@ fn hashicorp() -> ProfileInfo {
              in a quick rolling restart writes can stall for that long, without an election.",
         )
         .difference(RANGE)
+        .difference(SNAPSHOTS)
+        .difference(LOSS)
         .difference_under(
             &["disk_full", "disk_error"],
             "A server stops at its first failed write. A follower of the library goes on answering heartbeats, so its \

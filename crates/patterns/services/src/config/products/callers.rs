@@ -101,6 +101,10 @@ fn grpc_go() -> ProfileInfo {
         .value("balancer", "balancer/pickfirst/pickfirst.go", "pick_first")
         .unset("eject", OUTLIERS, "only with an outlier detection policy")
         .rule("A caller stays with its instance until the connection fails.", "balancer/pickfirst/pickfirst.go")
+        .rule(
+            "Ejection by success rate needs five instances, each with 100 requests from this caller in 10 s.",
+            OUTLIERS,
+        )
         .rule("The share of ejected instances is rounded up: 10 % of 15 are two.", OUTLIERS)
         .difference_under(
             &["surge"],
