@@ -54,6 +54,19 @@ fn a_double_booking_is_found_shrunk_explained_and_replayed() {
     assert_eq!(place.read("out/process/small/story.txt"), place.read("again/process/small/story.txt"));
 }
 
+/// The second datagram is lost, and the third is overtaken. Of the last two, which are alike, either may be the lost one.
+#[test]
+#[ignore = "needs Python 3"]
+fn a_story_pairs_datagrams_by_their_bytes() {
+    let more = "config.services.ledger.command = 'APP listen'\n\
+                [[fault]]\nat = '0s'\ndrop = { kind = 'udp', nth = 2 }\n\
+                [[fault]]\nat = '0s'\ndrop = { kind = 'udp', nth = 5 }\n\
+                [[fault]]\nat = '1200ms'\nfor = '500ms'\ndelay = { kind = 'udp', by = '900ms' }";
+    let place = place("APP shout one two three four again again", more);
+    run(&place).exits(PASSED);
+    tells(&place, "s/story.txt", &["one\n", "two (never read)\n", "three (read 90", "four\n", "again\n", "again\n"]);
+}
+
 #[test]
 #[ignore = "needs Python 3"]
 fn a_merged_sweep_is_explained_and_parts_of_other_programs_are_refused() {

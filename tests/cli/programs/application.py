@@ -256,4 +256,18 @@ def register(read, prefix=""):
         print(prefix + json.dumps({"type": "ok", "value": answer}))
 
 
+def listen():
+    udp = socket.socket(type=socket.SOCK_DGRAM)
+    udp.bind(("", 80))
+    while True:
+        udp.recv(100)
+
+
+def shout(*words):
+    udp = socket.socket(type=socket.SOCK_DGRAM)
+    for word in words:
+        udp.sendto(word.encode(), ("ledger", 80))
+        time.sleep(0.6)
+
+
 globals()[sys.argv[1]](*sys.argv[2:])

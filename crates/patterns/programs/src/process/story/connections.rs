@@ -1,12 +1,23 @@
 //! Follows the packets of each connection, and finds its requests, their answers, and how it ends.
 
 use super::super::wire::{CANCEL, Decoder, Message};
+use super::datagrams::Datagrams;
 use super::{Kind, LATE, Outcome, Request, Story, Unconnected, node_of};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_report::words;
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
 use tether::{Content, Packet};
+
+/// The addresses of a connection's client and server.
+pub(super) type Key = (SocketAddrV4, SocketAddrV4);
+
+/// A message that has not arrived.
+#[derive(Clone, Copy)]
+struct Sent {
+    line: usize,
+    is_error: bool,
+}
 
 /// The bytes of one direction of a connection.
 #[derive(Default)]
@@ -15,8 +26,9 @@ struct Flow {
     received: usize,
     last_sent: Option<Time>,
     last_received: Option<Time>,
-    /// The messages that have not arrived: where each ends, its line, and whether it is an error.
-    in_flight: VecDeque<(usize, usize, bool)>,
+    /// Its messages in a stream, each with the place where it ends, or else those of each datagram.
+    in_flight: VecDeque<(usize, Sent)>,
+    datagrams: Datagrams<Vec<Sent>>,
 }
 
 #[derive(Default)]
@@ -36,13 +48,15 @@ pub(super) struct Connection {
 impl Connection {
     /// The lines of the messages that have not reached their reader.
     pub(super) fn unread(&self) -> impl Iterator<Item = usize> {
-        self.flows.iter().flat_map(|flow| &flow.in_flight).map(|(_, line, _)| *line)
+        let of_streams = self.flows.iter().flat_map(|flow| &flow.in_flight).map(|(_, sent)| sent);
+        let of_datagrams = self.flows.iter().flat_map(|flow| flow.datagrams.unread()).flatten();
+        of_streams.chain(of_datagrams).map(|sent| sent.line)
     }
 }
 
 impl Story {
     /// The key of a packet's connection, and whether the packet comes from its client.
-    fn connection_of(&self, Packet { from, to, .. }: &Packet) -> ((SocketAddrV4, SocketAddrV4), bool) {
+    fn connection_of(&self, Packet { from, to, .. }: &Packet) -> (Key, bool) {
         let is_from_client = !self.connections.contains_key(&(*to, *from));
         (if is_from_client { (*from, *to) } else { (*to, *from) }, is_from_client)
     }
@@ -66,6 +80,7 @@ impl Story {
             }
             _ => Vec::from_iter(connection.decoder.close()),
         };
+        let mut sent = Vec::new();
         for message in messages {
             let line = match is_from_client {
                 true => self.finish_request(time, packet, &message, &mut connection),
@@ -74,8 +89,12 @@ impl Story {
                     self.add_message(time, packet, kind, message.text)
                 }
             };
-            let flow = &mut connection.flows[usize::from(is_from_client)];
-            flow.in_flight.push_back((flow.sent, line, message.is_error));
+            sent.push(Sent { line, is_error: message.is_error });
+        }
+        let flow = &mut connection.flows[usize::from(is_from_client)];
+        match &packet.content {
+            Content::Datagram(bytes) => flow.datagrams.send(bytes.clone(), sent),
+            _ => flow.in_flight.extend(sent.into_iter().map(|message| (flow.sent, message))),
         }
         if connection.sending.is_none()
             && let Some(text) = connection.decoder.unfinished_request()
@@ -151,7 +170,12 @@ impl Story {
         let (key, is_from_client) = self.connection_of(packet);
         let Some(connection) = self.connections.get_mut(&key) else { return };
         match &packet.content {
-            Content::Data(bytes) | Content::Datagram(bytes) => self.receive(time, key, is_from_client, bytes.len()),
+            Content::Data(bytes) => self.receive(time, key, is_from_client, bytes.len()),
+            Content::Datagram(bytes) => {
+                let datagrams = &mut connection.flows[usize::from(is_from_client)].datagrams;
+                let (messages, is_certain) = datagrams.receive(bytes).unwrap_or_default();
+                self.deliver(time, key, is_from_client, messages, is_certain);
+            }
             _ if is_from_client => {}
             Content::Accept => connection.is_open = true,
             Content::Close => {
@@ -167,15 +191,22 @@ impl Story {
     }
 
     /// Counts bytes that have arrived, and notes the messages that they complete.
-    fn receive(&mut self, time: Time, key: (SocketAddrV4, SocketAddrV4), is_from_client: bool, length: usize) {
+    fn receive(&mut self, time: Time, key: Key, is_from_client: bool, length: usize) {
         let Some(connection) = self.connections.get_mut(&key) else { return };
         let flow = &mut connection.flows[usize::from(is_from_client)];
         flow.received += length;
-        flow.last_received = Some(time);
-        while let Some(&(_, line, is_error)) = flow.in_flight.front().filter(|(end, ..)| *end <= flow.received) {
-            flow.in_flight.pop_front();
+        let whole = flow.in_flight.partition_point(|(end, _)| *end <= flow.received);
+        let messages = flow.in_flight.drain(..whole).map(|(_, sent)| sent).collect();
+        self.deliver(time, key, is_from_client, messages, true);
+    }
+
+    /// Notes messages that have arrived. If it is not certain which they are, then neither is how long they took.
+    fn deliver(&mut self, time: Time, key: Key, is_from_client: bool, messages: Vec<Sent>, is_certain: bool) {
+        let Some(connection) = self.connections.get_mut(&key) else { return };
+        connection.flows[usize::from(is_from_client)].last_received = Some(time);
+        for Sent { line, is_error } in messages {
             let line = &mut self.lines[line];
-            if time.since(line.time) > LATE {
+            if is_certain && time.since(line.time) > LATE {
                 // Nobody reads what comes to a client that has closed its connection.
                 let verb = if connection.has_ended && !is_from_client { "arrives" } else { "read" };
                 line.remark += &format!(" ({verb} {} later)", words::short(time.since(line.time)));
@@ -191,7 +222,7 @@ impl Story {
     }
 
     /// The client's end of a connection is over: in this way, or because the client has closed it.
-    fn end(&mut self, time: Time, key: (SocketAddrV4, SocketAddrV4), how: Option<&str>) {
+    fn end(&mut self, time: Time, key: Key, how: Option<&str>) {
         let Some(mut connection) = self.connections.remove(&key) else { return };
         // A client may shut its own direction down right after its request, and still wait.
         let has_just_asked = connection.sending.is_none() && connection.flows[1].last_sent == Some(time);
@@ -214,7 +245,7 @@ impl Story {
         if connection.flows[0].last_received != Some(time) || self.requests[number].begun >= time {
             return false;
         }
-        if let Some((_, line, is_error)) = connection.flows[0].in_flight.pop_front() {
+        if let Some((_, Sent { line, is_error })) = connection.flows[0].in_flight.pop_front() {
             self.requests[number].outcome = Outcome::of(is_error, &self.lines[line].content);
         } else if let Some(head) = connection.decoder.unfinished_answer() {
             self.requests[number].outcome = Outcome::of(head.is_error, &head.text);

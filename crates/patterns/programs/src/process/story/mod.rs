@@ -4,6 +4,7 @@
 //! chooses the lines that explain a finding.
 
 mod connections;
+mod datagrams;
 mod excerpt;
 mod operations;
 
@@ -137,8 +138,7 @@ pub(super) struct Story {
     roles: BTreeMap<u32, &'static str>,
     /// The nodes whose present program has got `SIGTERM`.
     ending: BTreeSet<NodeId>,
-    /// By the addresses of client and server.
-    connections: BTreeMap<(SocketAddrV4, SocketAddrV4), Connection>,
+    connections: BTreeMap<connections::Key, Connection>,
     /// The last request of each client with each text and digest.
     asked: BTreeMap<(NodeId, String, u128), usize>,
 }
