@@ -1,6 +1,7 @@
 //! What may leave a log, and what may enter it.
 
-use super::super::status::Role;
+use super::super::cluster::Leader;
+use super::super::status::{Role, Term};
 use super::{Change, Checked, RAFT, common, forgotten, shown, violated};
 
 pub(super) fn check(change: &Change) -> Checked {
@@ -30,6 +31,11 @@ fn check_removal(&Change { cluster, node, old, new, is_restart }: &Change, kept:
     if is_restart {
         let text = format!("{node} has lost entry {index} of term {term} in its restart: {logs}");
         return forgotten(cluster, node, &RAFT, "forgets-log", &text);
+    }
+    let is_source = |(led, leader): (Term, &Leader)| led < old.term && leader.log.starts_with(&new.log);
+    if kept < new.log.len() && cluster.leaders().any(is_source) {
+        let text = format!("{node} is in term {}, and replaces entry {index} for a leader of an older term", old.term);
+        return violated(&RAFT, "obeys-old-leader", format!("{text}: {logs}"));
     }
     let mistake = match new.role {
         _ if new.snapshot > old.snapshot => "snapshot-cuts-log",

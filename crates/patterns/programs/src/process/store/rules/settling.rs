@@ -74,6 +74,10 @@ pub(super) fn check(cluster: &Cluster, world: &World<Msg>, findings: &mut Findin
     checked.or_else(|finding| {
         check_contact(cluster)?;
         up.iter().try_for_each(|node| check_silence(cluster, *node))?;
+        let leaders = cluster.statuses().filter(|(node, status)| status.role == Role::Leader && up.contains(node));
+        if let Some((leader, _)) = leaders.max_by_key(|(_, status)| status.term) {
+            check_heartbeats(cluster, leader)?;
+        }
         Err(finding)
     })
 }
