@@ -11,6 +11,9 @@ use toml::{Table, Value};
 /// With how many seeds each situation must pass.
 pub const SEEDS: u64 = 10;
 
+/// The same if the settings are known to give up a guarantee that is a goal. They may keep it for ten seeds by luck.
+const SEEDS_IN_DOUBT: u64 = 100;
+
 /// All answers meet the same seeds, so an edit cannot roll the dice again. They are far from those that scenario files use.
 const FIRST_SEED: u64 = 100_000;
 
@@ -88,9 +91,10 @@ impl Challenge {
             return Ok(Grade { solved: false, headline, cost, seed: None, goals: Vec::new() });
         }
 
-        let headline = format!("Solved: all goals are met with {SEEDS} unseen seeds.");
+        let seeds = if situations.iter().any(|it| self.gives_up_a_goal(it)) { SEEDS_IN_DOUBT } else { SEEDS };
+        let headline = format!("Solved: all goals are met with {seeds} unseen seeds.");
         let mut grade = Grade { solved: true, headline, cost, seed: None, goals: Vec::new() };
-        for (passed, seed) in (FIRST_SEED..FIRST_SEED + SEEDS).enumerate() {
+        for (passed, seed) in (FIRST_SEED..FIRST_SEED + seeds).enumerate() {
             grade.seed = Some(seed);
             grade.goals.clear();
             for situation in &situations {
@@ -106,6 +110,12 @@ impl Challenge {
             }
         }
         Ok(grade)
+    }
+
+    /// Recovery does not count: nothing promises it, so nearly any settings give it up.
+    fn gives_up_a_goal(&self, situation: &Situation) -> bool {
+        let mut given_up = situation.scenario.weak_settings().into_iter().flat_map(|weak| weak.gives_up);
+        given_up.any(|name| name != "it-recovers" && self.goals.contains_key(name))
     }
 
     /// An answer that was begun before the challenge got further variants is graded with them too.
