@@ -145,7 +145,10 @@ impl Monitor<Msg> for Convergence {
         } else if !self.is_fast_enough(world.slowest()) {
             findings.untested(CONVERGED.name, "the delays are too long for the failure detector");
         } else if members.iter().any(|(_, member)| mistake(member, &members).is_some()) {
-            findings.untested(CONVERGED.name, "the run ended while the views still differed");
+            findings.untested(
+                CONVERGED.name,
+                "the views still differed at the end, and only a longer run can tell whether they ever agree",
+            );
         }
         if self.config.catalog_interval.is_some() {
             let catalog = running(world, CATALOG).map(Member::catalog);
