@@ -40,8 +40,8 @@ function collect(file, dictionary, walk) {
   const messages = [];
   walk((msgid, { tag, parts }) => {
     const notes = parts.map((part, index) => `{${index + 1}}: ${normalised(part).slice(0, 50)}`);
-    // `faultlab store` prints the paragraphs of its pages.
-    const exact = file.startsWith('store/');
+    // The command prints the paragraphs of the track and of the lessons.
+    const exact = /^(?:store|lessons)\//.test(file);
     messages.push({ msgid: dictionary.idOn(file, msgid), file, exact, note: [...(tag === 'label' ? ['A label in a picture or a menu'] : []), ...notes].join('\n') });
     return undefined;
   });

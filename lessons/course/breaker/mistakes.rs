@@ -88,8 +88,8 @@ mistakes! {
     "in-all" {
         case: "in-a-row",
         fails: ("lost-messages", "visitors-get-in"),
-        look: "Your breaker counts all failures. Every service has one now and then, so sooner or later it opens \
-               although the service works. What matters is failures in a row: a success begins the count anew.",
+        look: "Your breaker still counts failures from before a success. Every service has one now and then, so it can \
+               open although the service works. What matters is failures in a row: a success begins the count anew.",
         hints: [
             "What does a success say about the failures before it?",
             "Look at what `on_result` does if the breaker is closed and `ok` is true.",

@@ -17,14 +17,14 @@ pub(super) fn cases(part: &dyn Votes, cases: &mut Cases<'_>) {
         let voters = input.list(1..=6, |input| input.int(0..=99));
         let blocks = input.list(1..=3, |input| input.int(0..=99));
         let votes = input.list(0..=most, |input| Vote { voter: input.one_of(&voters), block: input.one_of(&blocks) });
-        let yours = call!(input, part.decide(&votes, quorum));
-        // With too many liars, two blocks can have a quorum.
         let has_quorum = |block: i64| {
             let own: Vec<Vote> = votes.iter().copied().filter(|vote| vote.block == block).collect();
             reference::Answer.decide(&own, quorum).is_some()
         };
-        if !yours.is_some_and(has_quorum) {
-            input.equal("the result", reference::Answer.decide(&votes, quorum), yours);
+        // If two blocks have a quorum, a right answer in Go may go by the random order of a map, and would be refused as impure.
+        let first = reference::Answer.decide(&votes, quorum);
+        if blocks.iter().all(|block| Some(*block) == first || !has_quorum(*block)) {
+            same!(input, part.decide(&votes, quorum));
         }
     });
 }

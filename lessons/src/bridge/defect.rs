@@ -145,9 +145,12 @@ impl Source {
 
     pub(super) fn impure(&self, function: &Function) -> Defect {
         let name = self.language.function(function.name);
-        let cause = format!(
+        let mut cause = format!(
             "`{name}` gave two different results for the same arguments. It reads a clock, draws a random number, or keeps state."
         );
+        if self.language == Language::Go {
+            cause += " Or its result depends on the order of a `range` over a map, which Go chooses at random.";
+        }
         self.defect(Defect::STATE, self.function_line(function.name), &cause)
     }
 

@@ -64,14 +64,17 @@ impl Lab<'_> {
         }
         let piece = |piece: &String| {
             if piece.starts_with('|') {
-                return piece.split(" | ").map(|cell| self.within(cell, &['|', ' '])).collect::<Vec<_>>().join(" | ");
+                return piece
+                    .split(" | ")
+                    .map(|cell| self.within(cell, signs_around(cell)))
+                    .collect::<Vec<_>>()
+                    .join(" | ");
             }
             if let Some((words, file)) = piece.strip_prefix("![").and_then(|rest| rest.rsplit_once("](")) {
                 return format!("![{}]({file}", self.tr(words));
             }
             let (marker, text) = piece.split_at(marker(piece).len());
-            let is_italic = text.starts_with('*') && !text.starts_with("**") && text.ends_with('*');
-            format!("{marker}{}", self.within(text, if is_italic { &['*'] } else { &[] }))
+            format!("{marker}{}", self.within(text, if is_italic(text) { &['*'] } else { &[] }))
         };
         pieces.iter().map(piece).collect::<Vec<_>>().join("\n")
     }
@@ -87,6 +90,15 @@ impl Lab<'_> {
         };
         text.replacen(inner, &translation, 1)
     }
+}
+
+fn is_italic(text: &str) -> bool {
+    text.starts_with('*') && !text.starts_with("**") && text.ends_with('*')
+}
+
+/// What is no part of the text of a table's cell.
+fn signs_around(cell: &str) -> &'static [char] {
+    if is_italic(cell.trim_matches(['|', ' '])) { &['|', ' ', '*'] } else { &['|', ' '] }
 }
 
 /// What makes a line a heading, a quotation or an item of a list.

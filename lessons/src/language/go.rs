@@ -87,7 +87,8 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     // The constraint lets editors treat each exercise as a program of its own.
     let mut head = format!("//go:build ignore\n\n{}package main\n\n", comment("//", intro));
     if optional.contains(&Shape::Text) {
-        head += "import \"fmt\"\n\n// Make errors with fmt.Errorf.\nvar _ = fmt.Errorf\n\n";
+        let doc = interface.dictionary.tr("Make errors with fmt.Errorf.");
+        let _ = writeln!(head, "import \"fmt\"\n\n// {doc}\nvar _ = fmt.Errorf\n");
     }
     let mut types = String::new();
     for definition in interface.definitions {
@@ -125,7 +126,8 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
         }
         let _ = writeln!(types, "type {tag} string\n\nconst (");
         if choice.is_plain() && optional.contains(&shape) {
-            let _ = writeln!(types, "\t// There is none.\n\tNo{name} {tag} = \"\"");
+            let doc = interface.dictionary.tr("There is none. The lab's messages call this nil.");
+            let _ = writeln!(types, "\t// {doc}\n\tNo{name} {tag} = \"\"");
         }
         for variant in choice.variants {
             let doc = comment("\t//", &variant_doc(variant));
@@ -134,7 +136,10 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
         types += ")\n\n";
     }
     if optional.iter().any(|inner| plain(*inner).is_none() && *inner != Shape::Text) {
-        types += "// Some makes an optional value. nil stands for none. Compare values, not these pointers.\nfunc Some[T any](value T) *T { return &value }\n\n";
+        let doc = interface
+            .dictionary
+            .tr("Some makes an optional value. nil stands for none. Compare values, not these pointers.");
+        let _ = writeln!(types, "// {doc}\nfunc Some[T any](value T) *T {{ return &value }}\n");
     }
     let mut functions = preface(GO, "//", interface);
     for function in interface.functions {

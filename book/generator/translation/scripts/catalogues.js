@@ -146,7 +146,9 @@ export function scriptMessages(pages) {
   return [...catalogues(pages).values()].flat().flatMap((section) => {
     const { texts, file, context } = section;
     const worded = texts.filter(({ text }) => context || hasWords(oneLine(text)));
-    return file ? worded.map(({ text, note }) => ({ msgid: msgidOf(text, section), file, note, exact: !!context })) : [];
+    // The command looks up the texts of lessons and challenges too.
+    const exact = !!context || /^simulator\/(?:lessons\/|challenges$)/.test(file ?? '');
+    return file ? worded.map(({ text, note }) => ({ msgid: msgidOf(text, section), file, note, exact })) : [];
   });
 }
 
