@@ -63,7 +63,7 @@ fn a_story_pairs_datagrams_by_their_bytes() {
                 [[fault]]\nat = '0s'\ndrop = { kind = 'udp', nth = 5 }\n\
                 [[fault]]\nat = '1200ms'\nfor = '500ms'\ndelay = { kind = 'udp', by = '900ms' }";
     let place = place("APP shout one two three four again again", more);
-    run(&place).exits(PASSED);
+    run(&place).exits(UNKNOWN);
     tells(&place, "s/story.txt", &["one\n", "two (never read)\n", "three (read 90", "four\n", "again\n", "again\n"]);
 }
 

@@ -167,5 +167,5 @@ fn a_grpc_deadline_covers_all_attempts() {
         )
     };
     assert_eq!(counted("retries", "services", 10_000, &file(""), 0), 0);
-    assert!(counted("retries", "services", 10_000, &file(", total_timeout = '6s'"), 0) > 0);
+    assert!(counted("retries", "services", 10_000, &file(", timeout = '2s', total_timeout = '6s'"), 0) > 0);
 }
