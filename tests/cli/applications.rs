@@ -58,7 +58,7 @@ fn a_double_booking_is_found_shrunk_explained_and_replayed() {
 #[test]
 #[ignore = "needs Python 3"]
 fn a_story_pairs_datagrams_by_their_bytes() {
-    let more = "config.services.ledger.command = 'APP listen'\n\
+    let more = "config.services.ledger.command = 'APP swallow'\n\
                 [[fault]]\nat = '0s'\ndrop = { kind = 'udp', nth = 2 }\n\
                 [[fault]]\nat = '0s'\ndrop = { kind = 'udp', nth = 5 }\n\
                 [[fault]]\nat = '1200ms'\nfor = '500ms'\ndelay = { kind = 'udp', by = '900ms' }";

@@ -256,7 +256,7 @@ def register(read, prefix=""):
         print(prefix + json.dumps({"type": "ok", "value": answer}))
 
 
-def listen():
+def swallow():
     udp = socket.socket(type=socket.SOCK_DGRAM)
     udp.bind(("", 80))
     while True:
