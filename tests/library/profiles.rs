@@ -1,6 +1,8 @@
 //! Each profile of a real product says where its values come from, and behaves as `tests/profiles/compare.py` has seen the product behave.
 
-use faultlab::patterns;
+use faultlab::check::Verdict;
+use faultlab::engine::Span;
+use faultlab::patterns::{self, registry};
 use faultlab::scenario::{self, ProfileInfo, RunOptions};
 use serde_json::{Value, json};
 
@@ -96,6 +98,35 @@ fn hashicorps_heartbeats_do_not_wait_for_the_disk() {
     let stall = "fault = [{ at = '15s', for = '35s', stall = { role = 'leader' } }, { at = '15s', crash = 'i1' }]";
     assert_eq!(new_leaders("registry", "consul", stall), 0);
     assert_eq!(new_leaders("registry", "etcd", stall), 1);
+}
+
+/// `tests/profiles/compare.py` shows the same with HashiCorp's library.
+#[test]
+fn the_products_hold_no_election_during_a_snapshot() {
+    let run = |profile: &str| {
+        let text = format!(
+            "title = 'T'\npattern = 'raft'\nduration = '20s'\n\
+             config = {{ {profile} snapshot_after = 10, snapshot_work = '3s' }}"
+        );
+        let scenario = scenario::load(patterns::ALL, "raft", &text).unwrap_or_else(|error| panic!("{error}"));
+        scenario.run(&RunOptions { seed: Some(1), trace: false })
+    };
+    assert!(run("").stats.note("elections") > 1);
+    for profile in ["profile = 'etcd',", "profile = 'hashicorp',"] {
+        let report = run(profile);
+        assert_eq!(report.stats.note("elections"), 1, "{profile}");
+        assert!((10..=30).contains(&report.stats.note("snapshots_taken")), "{profile}");
+        assert_eq!(report.verdict, Verdict::Pass, "{profile}");
+    }
+}
+
+#[test]
+fn etcds_client_renews_at_its_next_look() {
+    let every = |lease| {
+        let lease = Span::from_millis(lease);
+        registry::Config { lease, ..registry::Config::of(Some(registry::Profile::Etcd)) }.renew_every()
+    };
+    assert_eq!([2_000, 10_000, 400].map(every), [1_000, 3_500, 200].map(Span::from_millis));
 }
 
 /// The lease lasts 10 s and an election at least one more, so without that addition the first run would end after the expiry.

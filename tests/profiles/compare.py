@@ -49,17 +49,17 @@ def samples(row: Row, side: str, more: int) -> list[float]:
 
 
 def compare(subject: str, row: Row, more: int) -> bool:
-    """Prints a row of the table, and returns whether both sides agree or are known to differ."""
+    """Prints a row of the table, and returns whether both sides agree."""
     real = samples(row, "real", more)
     model = samples(row, "model", more)
     standard_error = row.tolerance.spread * sqrt(1 / len(real) + 1 / len(model))
     allowed = row.tolerance.tick + 3 * standard_error
     agrees = abs(mean(real) - mean(model)) <= allowed
-    verdict = "agrees" if agrees else "differs (known)" if row.known else "**differs**"
+    verdict = "agrees" if agrees else "**differs**"
     cells = [subject, row.what, f"{mean(real):.4g}", f"{mean(model):.4g}"]
     cells += [f"{round(allowed, 2):g}: {row.tolerance.reason}", verdict]
     print(f"| {' | '.join(cells)} |", flush=True)
-    return agrees or row.known
+    return agrees
 
 
 def main() -> None:

@@ -27,7 +27,6 @@ class Row:
     what: str
     measure: Measure
     tolerance: Tolerance
-    known: bool = False  # `faultlab explain` lists this difference
 
 
 def count(what: str, node: str = "", start: float = 0, end: float = 1e9) -> Measure:
@@ -70,6 +69,7 @@ ONE_CALL = Tolerance(1, 0, "a call may fall on either side of a moment")
 # The standard deviation of a uniform time is 0.29 times its range.
 RENEWAL_PHASE = Tolerance(0.05, 1.0, "the fault falls anywhere between two renewals")
 SWEEP_PHASE = Tolerance(0.05, 0.15, "etcd looks for expired leases every 500 ms")
+RETRANSMISSION = Tolerance(1.3, 0, "TCP adds the round trip to its first wait of 200 ms: up to 5 %")
 COINS = Tolerance(1, 10, "each of up to 400 calls is dropped by chance")
 
 ROWS = {
@@ -88,8 +88,9 @@ ROWS = {
         Row("grpc/outage", "first wait between tries to connect, s",
             gap("connect", 1, after=2.5), Tolerance(0.2, 0, "a jitter of 20 % of 1 s")),
         Row("grpc/outage", "fifth wait between tries to connect, s",
-            gap("connect", 5, after=2.5),
-            Tolerance(3.2, 0, "a jitter of 20 % of at most 16 s"), known=True),
+            gap("connect", 5, after=2.5), Tolerance(0.05, 0.76, "a jitter of 20 % of 6.6 s")),
+        Row("grpc/partition", "from the start of a partition of 15 s to the next success, s",
+            first("ok", after=2.5), RETRANSMISSION),
         Row("chain", "work two hops away ends by a deadline of 1 s, s",
             first("finished", "back"), TRIP),
         Row("chain/cancel", "it ends by a cancellation at 1 s, s",
@@ -104,7 +105,7 @@ ROWS = {
             expiry(5, 6, 7, 8), RENEWAL_PHASE),
         Row("etcd", "from the last renewal until a watcher knows, s",
             expiry_after_renewal, SWEEP_PHASE),
-        Row("etcd", "between two renewals, s", renewal_gap, TRIP, known=True),
+        Row("etcd", "between two renewals, s", renewal_gap, TRIP),
         Row("etcd/election", "from a new leader until a dead holder is gone, s",
             expiry_after_election, SWEEP_PHASE),
     ],
@@ -128,7 +129,7 @@ ROWS = {
     "client-go": [
         Row("workqueue", "from the 1st try to the 2nd, s", gap("write", 1), TRIP),
         Row("workqueue", "from the 10th try to the 11th, s", gap("write", 10), TRIP),
-        Row("workqueue", "from the 13th try to the 14th, s", gap("write", 13), TRIP, known=True),
+        Row("workqueue", "from the 13th try to the 14th, s", gap("write", 13), TRIP),
     ],
     "memberlist": [
         Row("memberlist", "from a crash until the first member declares it, s",
@@ -144,6 +145,8 @@ ROWS = {
         Row("raft/stall", "operations that succeed after the first second of it",
             count("ok", start=9, end=15), EXACT),
         Row("raft/slow-disks", "elections while each sync takes 600 ms",
+            count("leader", start=8), EXACT),
+        Row("raft/snapshots", "elections while each snapshot takes 3 s",
             count("leader", start=8), EXACT),
     ],
 }

@@ -89,6 +89,14 @@ pub trait Protocol: Data {
         Span::ZERO
     }
 
+    /// Whether this message, which is [retransmitted](Self::retransmitted_for), shares one connection with others of its sender to `to`.
+    /// After a partition they all wait for the same retransmission.
+    #[doc(hidden)]
+    fn shares_connection(&self, sender: &super::Node<Self>, to: NodeId) -> bool {
+        let _ = (sender, to);
+        false
+    }
+
     /// Whether its actors fail requests when [their condition](super::Actor::on_condition) says so. The fault `errors` is refused where
     /// they do not.
     const FAILS_REQUESTS: bool = false;

@@ -11,6 +11,7 @@ use crate::actor::{Effect, Exchange, Node, Protocol};
 use crate::engine::clock::Clock;
 use crate::engine::digest::Digest;
 use crate::engine::network::Network;
+use crate::engine::ordered::OrderedMap;
 use crate::engine::queue::Queue;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::{Record, RecordId, RecordKind, Sink};
@@ -18,6 +19,7 @@ use crate::engine::{LocalTime, NodeId, Time};
 
 mod bounces;
 mod clocks;
+mod connections;
 mod delays;
 mod disk;
 mod drive;
@@ -49,6 +51,8 @@ enum Event<P: Protocol> {
     Arrive { to: NodeId, from: NodeId, cause: RecordId, message: P },
     /// A message that was lost is sent again.
     Retransmit(Box<retransmit::Lost<P>>),
+    /// A shared connection that a partition has stopped tries again.
+    TryConnection(connections::Connection),
     /// A timer fires.
     Timer(NodeId, P::Timer),
     /// A node is done with its work, or should look into its inbox.
@@ -127,6 +131,7 @@ pub struct World<P: Protocol> {
     driven: drive::Driven<P>,
     /// Messages that faults hold up.
     clogged: Vec<links::Clogged<P>>,
+    stalled: OrderedMap<connections::Connection, connections::Stalled<P>>,
     stats: Stats,
     digest: Digest,
     records: u64,
@@ -197,6 +202,7 @@ impl<P: Protocol> World<P> {
             fastest_clock: Clock::default(),
             driven: drive::Driven::default(),
             clogged: Vec::new(),
+            stalled: OrderedMap::new(),
             stats: Stats::new(duration),
             digest: Digest::default(),
             records: 0,
@@ -322,6 +328,7 @@ impl<P: Protocol> World<P> {
             Event::Arrive { to, from, cause, message } => self.arrive(to, from, cause, message),
             Event::Timer(node, timer) => self.fire(node, timer),
             Event::Retransmit(lost) => self.retransmit(*lost),
+            Event::TryConnection(connection) => self.try_connection(connection),
             Event::Wake(node) => self.wake(node),
             Event::Synced(node) => self.finish_sync(node),
             Event::Ask(client) => self.ask(client),

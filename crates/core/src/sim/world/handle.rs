@@ -307,6 +307,9 @@ impl<P: Protocol> World<P> {
         if self.timetable.is_waiting() {
             self.noticed(from, NodeEvent::Sends, kind);
         }
+        if self.meets_outage(from, to, &message) {
+            return self.send_in_outage(Parted { from, to, cause, message });
+        }
         if !self.is_traced
             && let Some(at) = self.network.send_plainly(self.now, from, to)
         {

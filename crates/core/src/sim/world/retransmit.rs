@@ -12,8 +12,16 @@ const LONGEST_WAIT: Span = Span::from_secs(120);
 /// How long a message has been sent in vain.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Tries {
-    last_wait: Span,
+    pub(super) last_wait: Span,
     all_waits: Span,
+}
+
+impl Tries {
+    /// With the wait before one more try.
+    pub(super) fn next(self) -> Self {
+        let wait = self.last_wait.times(2).clamp(FIRST_WAIT, LONGEST_WAIT);
+        Self { last_wait: wait, all_waits: self.all_waits + wait }
+    }
 }
 
 /// A message that waits to be sent again.
@@ -27,10 +35,9 @@ impl<P: Protocol> World<P> {
     #[cold]
     pub(super) fn lose(&mut self, parted: Parted<P>, tries: Tries) {
         self.fault_free.disturb(self.now);
-        let wait = tries.last_wait.times(2).clamp(FIRST_WAIT, LONGEST_WAIT);
-        let tries = Tries { last_wait: wait, all_waits: tries.all_waits + wait };
+        let tries = tries.next();
         if tries.all_waits < parted.message.retransmitted_for() {
-            self.queue.push(self.now + wait, Event::Retransmit(Box::new(Lost { parted, tries })));
+            self.queue.push(self.now + tries.last_wait, Event::Retransmit(Box::new(Lost { parted, tries })));
         }
     }
 

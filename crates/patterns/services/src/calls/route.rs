@@ -119,6 +119,8 @@ pub struct Route {
     pub(crate) slow_start: Option<SlowStart>,
     /// Which instances are skipped until there is a connection again.
     pub(crate) broken: Option<Broken>,
+    /// Whether all its requests to an instance share one connection, as in HTTP/2.
+    pub(crate) is_multiplexed: bool,
     /// Its connections, if it keeps any.
     pub(crate) pool: Option<Box<Pool>>,
     /// Whether the balancer alone chooses among the usable instances.
@@ -158,6 +160,7 @@ impl Route {
             choice: None,
             slow_start: None,
             broken: None,
+            is_multiplexed: false,
             pool: None,
             plain: true,
             split: Split::default(),

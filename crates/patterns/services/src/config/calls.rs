@@ -4,6 +4,7 @@ use super::brief::{Brief, Short};
 use super::profile::CallProfile;
 use crate::message::Failure;
 use faultlab_core::engine::{Share, Span};
+use faultlab_policy::calling::{self, Jitter};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{SeqAccess, Visitor, value::SeqAccessDeserializer};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -162,7 +163,7 @@ impl CallSettings {
             all.total_timeout = all.total_timeout.map(|total| total.max(self.timeout.unwrap_or(total)));
         }
         // gRPC has one deadline for all attempts, whichever of the two settings the file uses for it.
-        if matches!(profile, CallProfile::GoZero | CallProfile::GrpcGo) {
+        if self.is_grpc() {
             all.timeout = self.timeout.or(self.total_timeout).or(all.timeout);
             all.total_timeout = all.total_timeout.or(all.timeout.filter(|timeout| *timeout < Span::MAX));
         }
@@ -172,6 +173,20 @@ impl CallSettings {
         }
         all.eject = self.eject.map(|Brief(own)| Brief(own.or(profile.ejection())));
         all
+    }
+
+    pub(crate) fn is_grpc(&self) -> bool {
+        matches!(self.profile, Some(CallProfile::GoZero | CallProfile::GrpcGo))
+    }
+
+    /// The waits between tries to connect. Those of gRPC grow and spread in its own way.
+    pub(crate) fn waits_to_reconnect(&self) -> Option<calling::Backoff> {
+        let Brief(backoff) = self.reconnect?;
+        if !self.is_grpc() {
+            return Some(backoff.policy());
+        }
+        let waits = backoff.policy().with_factor(160);
+        Some(if backoff.jitter { waits } else { waits.with_jitter(Jitter::Around(Share::from_ppm(200_000))) })
     }
 
     /// How long a caller waits for the answer to one attempt.

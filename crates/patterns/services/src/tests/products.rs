@@ -74,6 +74,23 @@ fn grpc_retries_while_no_instance_has_a_connection() {
     assert_eq!(failed("retries = 4\nbackoff = '1s'"), 0);
 }
 
+/// With the library the first call succeeds 26 s after a partition of 15 s has begun: see `tests/profiles/compare.py`.
+/// On Linux, with nftables dropping only what the server sends, it is 27 s.
+#[test]
+fn grpc_calls_wait_for_one_retransmission_after_a_partition() {
+    for cut in ["partition = [['c1'], ['shop']]", "one_way = { from = 'shop', to = 'c1' }"] {
+        let ok = |profile: &str, duration: &str| {
+            let calls = format!("[config.calls]\nprofile = '{profile}'\ntimeout = '1s'");
+            let load = "[workload]\nclients = 1\npace = { rate = '5/s', arrivals = 'constant' }";
+            let fault = format!("[[fault]]\nat = '1100ms'\nfor = '15s'\n{cut}");
+            run_for(duration, &format!("[config.services]\nshop = {{}}\n{calls}\n{load}\n{fault}")).stats.ok
+        };
+        assert_eq!(ok("grpc-go", "26s"), ok("grpc-go", "2s"), "{cut}");
+        assert!(ok("grpc-go", "28s") > ok("grpc-go", "2s") + 5, "{cut}");
+        assert!(ok("envoy", "18s") > ok("envoy", "2s") + 5, "{cut}");
+    }
+}
+
 #[test]
 fn a_total_timeout_alone_is_the_deadline_of_go_zero() {
     let services = "[config.services]\nshop = { workers = 100, time = '3s' }\n[workload]\npace = { rate = '5/s' }";

@@ -182,7 +182,8 @@ impl<'t, 'c> Ways<'t, 'c> {
             other => route.other_limit = other.map(Box::new),
         }
         route.slow_start = settings.slow_start.map(SlowStart::new);
-        route.broken = settings.reconnect.map(|backoff| Broken::new(backoff.0.policy()));
+        route.broken = settings.waits_to_reconnect().map(Broken::new);
+        route.is_multiplexed = settings.is_grpc() && settings.pool.is_none();
         route.pool = settings.pool.map(|pool| Box::new(Pool::new(pool.0, table.idle_timeout)));
         let outliers = settings.eject.as_ref().map(|eject| {
             let mut rules = eject.0.policy();

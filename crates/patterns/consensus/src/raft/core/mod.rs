@@ -86,6 +86,7 @@ use read::Forwarded;
 use reorder_buffer::Early;
 use session::Replica;
 use slots::Slots;
+use snapshot::Taking;
 use std::mem;
 use std::sync::Arc;
 
@@ -149,6 +150,7 @@ pub struct Core<S: StateMachine> {
     /// Entries of the current leader's that came before their time.
     early: Early<S::Command>,
     watch: Watch,
+    taking: Taking,
 }
 
 impl<S: StateMachine> Core<S> {
@@ -177,6 +179,7 @@ impl<S: StateMachine> Core<S> {
             replica: Replica::new(machine),
             early: Early::default(),
             watch: Watch::Restarting,
+            taking: Taking::Blocks,
         }
     }
 

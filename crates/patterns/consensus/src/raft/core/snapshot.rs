@@ -22,10 +22,24 @@ use super::message::{Appending, Message};
 use super::{Core, Role, StateMachine};
 use crate::raft::counters::{SNAPSHOTS_IGNORED, SNAPSHOTS_INSTALLED, SNAPSHOTS_SENT, SNAPSHOTS_TAKEN};
 use faultlab_core::actor::Context;
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
+/// What a server does during the `snapshot_work` of its own snapshots.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Taking {
+    /// Nothing else.
+    Blocks,
+    /// It goes on serving. If a snapshot is under way, it is ready at this time.
+    InBackground { ready: Option<LocalTime> },
+}
+
 impl<S: StateMachine> Core<S> {
+    /// The same core, which takes its snapshots on another thread, as etcd and HashiCorp's library do.
+    pub(crate) fn with_background_snapshots(self) -> Self {
+        Self { taking: Taking::InBackground { ready: None }, ..self }
+    }
+
     /// Takes a snapshot of what has been applied, if enough has been since the last one. Comes before more is applied, so
     /// that what this very input applies is still in the log after it.
     pub(super) fn compact(&mut self, ctx: &mut Context<Message<S>>) {
@@ -34,6 +48,13 @@ impl<S: StateMachine> Core<S> {
         let covered = disk.snapshot().map_or(0, |snapshot| snapshot.last.index);
         if after == 0 || self.applied < covered + after {
             return;
+        }
+        if let Taking::InBackground { ready } = &mut self.taking {
+            let now = ctx.steady();
+            if now < *ready.get_or_insert(now + self.settings.snapshot_work) {
+                return;
+            }
+            *ready = None;
         }
         let index = self.applied;
         let (Some(term), Some(fingerprint)) = (disk.term_at(index), disk.fingerprint(index)) else { return };
@@ -45,14 +66,20 @@ impl<S: StateMachine> Core<S> {
         ctx.count(SNAPSHOTS_TAKEN, 1);
         let membership = self.memberships.said_at(index).map(|parts| Arc::new(parts.named(&self.members)));
         let snapshot = Snapshot { last: Position { term, index }, fingerprint, replica, membership };
+        if self.taking == Taking::Blocks {
+            self.work_on_snapshot(ctx);
+        }
         self.keep(snapshot.into(), cut, ctx);
+    }
+
+    fn work_on_snapshot(&self, ctx: &mut Context<Message<S>>) {
+        if !self.settings.snapshot_work.is_zero() {
+            ctx.work(self.settings.snapshot_work);
+        }
     }
 
     /// Writes a snapshot, and with it cuts the log off up to `cut`.
     fn keep(&mut self, snapshot: Arc<Snapshot<S>>, cut: Index, ctx: &mut Context<Message<S>>) {
-        if !self.settings.snapshot_work.is_zero() {
-            ctx.work(self.settings.snapshot_work);
-        }
         if self.planted(Bug::SnapshotNotAtomic) {
             return self.keep_piecemeal(snapshot, cut, ctx);
         }
@@ -130,6 +157,10 @@ impl<S: StateMachine> Core<S> {
             ctx.write(RaftWrite::Append { after, entries: Entries::default() });
         }
         self.restore(&snapshot);
+        if let Taking::InBackground { ready } = &mut self.taking {
+            *ready = None;
+        }
+        self.work_on_snapshot(ctx);
         self.keep(snapshot, last, ctx);
         self.log_changed(last, ctx.disk().entries());
         self.answer_forwarded(ctx);

@@ -13,6 +13,7 @@ use crate::raft::membership::Membership;
 use crate::raft::snapshot::Snapshot;
 use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Protocol;
+use faultlab_core::engine::{LocalTime, Span};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -44,13 +45,26 @@ pub struct Snapshots<S: StateMachine> {
     rule: Option<(Index, Index)>,
     /// Up to where each server had applied its log when it was last looked at.
     applied: Vec<Option<Index>>,
+    /// For how long a server may go on while it takes a snapshot.
+    grace: Span,
+    /// Since when each has gone on although one was due, by its own clock.
+    due: Vec<Option<LocalTime>>,
 }
 
 impl<S: StateMachine> Snapshots<S> {
     /// A watcher of cores that all began as `machine`. If they take no snapshots, say so by `active`, and nothing is written down.
     pub fn new(machine: S, active: bool) -> Self {
         let right = VecDeque::from([(0, State { replay: Replay::new(machine), membership: None })]);
-        Self { entries: Tail::default(), right, seen: Vec::new(), active, rule: None, applied: Vec::new() }
+        Self {
+            entries: Tail::default(),
+            right,
+            seen: Vec::new(),
+            active,
+            rule: None,
+            applied: Vec::new(),
+            grace: Span::ZERO,
+            due: Vec::new(),
+        }
     }
 
     /// The same for cores that take a snapshot after so many entries and keep so many before it. They must do so.
@@ -59,15 +73,23 @@ impl<S: StateMachine> Snapshots<S> {
         self
     }
 
+    /// The same for cores that go on for so long while they take a snapshot.
+    pub(crate) fn taken_within(self, grace: Span) -> Self {
+        Self { grace, ..self }
+    }
+
     /// A server has applied more of its log: was there a snapshot when one was due, and did it cut the log?
     fn judge_length<P: Protocol>(&mut self, look: &Look<P, S>, findings: &mut Findings) {
         let applied = look.core.applied();
         let before = self.applied[look.node.index()].replace(applied).filter(|_| !look.restarted);
-        let (Some((after, kept)), Some(before)) = (self.rule, before.filter(|before| *before < applied)) else {
-            return;
-        };
+        let Some((after, kept)) = self.rule else { return };
         let covered = look.disk.snapshot().map_or(0, |snapshot| snapshot.last.index);
-        if before >= covered + after {
+        let is_due = before.is_some_and(|before| before >= covered + after);
+        let due = &mut self.due[look.node.index()];
+        *due = due.filter(|_| is_due);
+        let Some(before) = before.filter(|before| *before < applied) else { return };
+        let now = look.world.steady_clock(look.node);
+        if is_due && now >= *due.get_or_insert(now) + self.grace {
             let text = format!("{} had applied {before} entries, and its last snapshot covers {covered}", look.name());
             findings.broken(SHORT, text);
         }
@@ -128,6 +150,7 @@ impl<P: Protocol, S: StateMachine> Watcher<P, S> for Snapshots<S> {
         if self.seen.len() <= look.node.index() {
             self.seen.resize(look.world.len(), None);
             self.applied.resize(look.world.len(), None);
+            self.due.resize(look.world.len(), None);
         }
         while self.entries.end() < look.core.applied() {
             let Some(entry) = look.disk.entry(self.entries.end() + 1) else { break };

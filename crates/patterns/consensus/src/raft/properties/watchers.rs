@@ -21,7 +21,10 @@ pub(crate) struct Watchers {
 
 impl Watchers {
     pub(crate) fn new(config: &Config) -> Self {
-        let snapshots = Snapshots::new(Store::default(), config.snapshot_after > 0);
+        let mut snapshots = Snapshots::new(Store::default(), config.snapshot_after > 0);
+        if config.has_background_snapshots() {
+            snapshots = snapshots.taken_within(config.snapshot_work);
+        }
         Self {
             servers: Servers::default(),
             safety: Safety::default(),

@@ -6,8 +6,7 @@ use faultlab_scenario::ProfileInfo;
 const EMBED: &str = "server/embed/config.go";
 const SERVER: &str = "server/etcdserver/server.go";
 const RANGE: &str = "`election_timeout` is the range that servers draw from. For the product's 5 s write \"5s..10s\".";
-const SNAPSHOTS: &str = "`snapshot_work` stops the whole server, which can cause elections. In the product heartbeats \
-     go on during a snapshot, so leave `snapshot_work` at 0s.";
+const SNAPSHOTS: &str = "Heartbeats go on while a server takes a snapshot. Its log is cut after `snapshot_work`.";
 const LOSS: &str = "A lost message is repeated only after a timeout of Raft or of the client. The product uses TCP, which \
      mostly repeats it sooner, so it suffers less from a lossy network.";
 
@@ -40,6 +39,7 @@ fn etcd() -> ProfileInfo {
         .value("max_inflight", "server/etcdserver/raft.go", "maxInflightMsgs")
         .value("max_inflight_bytes", "server/etcdserver/raft.go", "the product of both")
         .value("op_timeout", "server/config/config.go", "ReqTimeout: 5 s and two election timeouts")
+        .rule(SNAPSHOTS, SERVER)
         .assumed("reads", "a linearizable read asks a majority")
         .assumed("follower_reads", "every member answers reads")
         .assumed("request_timeout", "how long a client waits for a silent server is up to the application")
@@ -62,7 +62,6 @@ fn etcd() -> ProfileInfo {
         )
         .difference("A member that has lost its disk joins again by itself. In etcd it must be removed and added anew.")
         .difference(RANGE)
-        .difference(SNAPSHOTS)
         .difference(LOSS)
         .difference(
             "Repeated writes are recognised by the client's session. etcd has no such sessions, so a write that \
@@ -89,6 +88,7 @@ fn hashicorp() -> ProfileInfo {
         .rule("A follower notices a lost leader only when its timer fires, which heartbeats do not restart.", "raft.go")
         .rule("It refuses votes until then, so an election waits for the slowest server of a majority.", "raft.go")
         .rule("Heartbeats do not wait for the disk. A leader whose disk has stalled stays, and commits nothing.", "replication.go")
+        .rule(SNAPSHOTS, "snapshot.go")
         .assumed("reads", "the application calls VerifyLeader; for Consul's default mode write \"lease\"")
         .assumed("follower_reads", "only the leader verifies")
         .assumed("request_timeout", "clients belong to the application")
@@ -112,7 +112,6 @@ fn hashicorp() -> ProfileInfo {
              in a quick rolling restart writes can stall for that long, without an election.",
         )
         .difference(RANGE)
-        .difference(SNAPSHOTS)
         .difference(LOSS)
         .difference_under(
             &["disk_full", "disk_error"],

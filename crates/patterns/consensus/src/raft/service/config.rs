@@ -65,7 +65,7 @@ pub struct Config with profiles {
     /// How many entries before a snapshot stay in the log, for followers that are slightly behind. etcd's
     /// default.
     pub snapshot_keep: u64,
-    /// How long taking or installing a snapshot keeps a server busy.
+    /// How long taking or installing a snapshot keeps a server busy. With a `profile`, a server goes on serving while it takes one.
     pub snapshot_work: Span,
     /// How long a client waits for a server's answer before it asks another.
     pub request_timeout: Span,

@@ -32,6 +32,11 @@ impl Config {
     pub(crate) fn is_like_hashicorp(&self) -> bool {
         self.profile == Some(Profile::Hashicorp)
     }
+
+    /// Whether its servers go on while they take a snapshot. Those of both products do.
+    pub(crate) fn has_background_snapshots(&self) -> bool {
+        self.profile.is_some()
+    }
 }
 
 fn etcd() -> Config {

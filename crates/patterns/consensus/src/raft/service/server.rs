@@ -251,6 +251,9 @@ impl Server {
         if config.is_like_hashicorp() {
             core = core.like_hashicorp();
         }
+        if config.has_background_snapshots() {
+            core = core.with_background_snapshots();
+        }
         let voters: Vec<NodeId> = core.members()[..config.voters()].to_vec();
         Self { core: core.beginning_with(voters) }
     }

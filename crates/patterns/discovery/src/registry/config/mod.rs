@@ -111,7 +111,7 @@ pub struct Config with profiles {
     pub instances: u32,
     /// How long a lease lasts after a renewal.
     pub lease: Span,
-    /// How often instances renew; a third of the lease if left out.
+    /// How often instances renew; a third of the lease if left out. The profile "etcd" rounds that up to the next half second.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub renew: Option<Span>,
     /// How often a registry looks for expired leases.
@@ -238,7 +238,13 @@ impl Default for Config {
 impl Config {
     /// How often instances renew.
     pub fn renew_every(&self) -> Span {
-        self.renew.unwrap_or(third_of(self.lease))
+        const LOOK: Span = Span::from_millis(500);
+        let due = third_of(self.lease);
+        self.renew.unwrap_or_else(|| match self.profile {
+            // etcd's client renews at its first look after that time. The limit is for leases that are shorter than etcd's can be.
+            Some(Profile::Etcd) => LOOK.times(due.as_nanos() / LOOK.as_nanos() + 1).min(self.lease / 2),
+            _ => due,
+        })
     }
 
     /// How long a list that was not confirmed counts as fresh.

@@ -28,13 +28,11 @@ fn etcd() -> ProfileInfo {
         )
         .value("sweep", "server/lease/lessor.go", "runLoop")
         .unset("renew", "client/v3/lease.go", "a keepalive after a third of the lease")
+        .rule("The client looks every 500 ms whether a keepalive is due, so it renews a lease of 10 s every 3.5 s.", "client/v3/lease.go")
         .rule("A new leader restarts all leases, and adds an election timeout to them.", "server/lease/lessor.go")
         .read("zeromicro/go-zero", "commit 11f2109 of 2026-08-15")
         .value("lease", "core/discov/clients.go", "TimeToLive")
         .assumed("discovery", "clients watch a prefix")
-        .difference(
-            "Keepalives are on time. etcd's client looks every 500 ms, so it renews a lease of 10 s every 3.5 s.",
-        )
         .difference(
             "A lease is as short as you write it. etcd grants whole seconds, and at least one and a half election \
              timeouts: 2 s by default.",

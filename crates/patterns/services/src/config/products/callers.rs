@@ -44,21 +44,17 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
         .rule("An instance without a connection gets no requests, and a request that was never sent is no attempt.", "stream.go")
         .rule("`timeout` is the deadline of the whole call, so no retry follows a timeout.", "stream.go")
         .rule("If no instance has a connection, the attempt fails at once, and can be retried after the `backoff`.", "picker_wrapper.go")
-        .difference_under(
-            &["crash"],
-            "The waits between tries to connect double and have no jitter. grpc-go multiplies by 1.6, plus or minus 20 %, \
-             so after a long outage it connects at another time.",
+        .rule("The waits between tries to connect grow by a factor of 1.6, and vary by up to 20 %.", "backoff/backoff.go")
+        .rule(
+            "All calls to an instance share one connection. After a partition they wait for the next retransmission of \
+             TCP, so the outage can last twice as long as the partition.",
+            "internal/transport/http2_client.go",
         )
         .difference("A caller learns of a lost connection from its next request. grpc-go learns of it at once.")
         .difference_under(
             &["pause", "partition", "one_way"],
             "A connection opens at once, even to an instance that hangs. grpc-go uses a new connection only after the \
              server has answered on it, and pick_first tries the next address after 250 ms.",
-        )
-        .difference_under(
-            &["partition", "one_way"],
-            "New calls get through as soon as a partition ends. In grpc-go they share one connection, and wait for the \
-             next retransmission of TCP, so the outage can last twice as long as the partition.",
         )
         .difference("A silent connection stays open. With keepalive pings, which are off by default, grpc-go closes it.")
         .difference("With a `total_timeout`, `timeout` is for each attempt. In grpc-go that takes retries in your own code.")
@@ -85,6 +81,11 @@ fn go_zero() -> ProfileInfo {
         )
         .difference("Every `error` counts against the breaker. go-zero accepts codes such as UNKNOWN and NOT_FOUND.")
         .difference("There is one breaker for each service. go-zero has one for each method.")
+        .difference_under(
+            &["surge"],
+            "Callers learn of new instances, as they do through etcd or Kubernetes. With a target that begins with dns:///, \
+             go-zero looks again only when a connection breaks.",
+        )
         .difference("A caller uses all instances. go-zero's resolvers give each client at most 32, drawn at random.")
         .difference_under(
             &["crash"],

@@ -1,0 +1,86 @@
+//! Connections that many messages share: see [`Protocol::shares_connection`].
+//!
+//! When a partition stops such a connection in either direction, TCP repeats only its oldest segment, after growing waits. All that is sent
+//! later waits behind it, even when the partition has ended.
+
+use super::links::Parted;
+use super::retransmit::Tries;
+use super::{Event, World};
+use crate::actor::Protocol;
+use crate::engine::trace::{Delivery, RecordKind};
+use crate::engine::{NodeId, Time};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Connection {
+    from: NodeId,
+    to: NodeId,
+    /// Of the sender: a new process opens a new connection.
+    incarnation: u32,
+}
+
+/// A connection that waits for its next retransmission.
+pub(super) struct Stalled<P> {
+    tries: Tries,
+    /// Each with the time at which its sender gives it up.
+    waiting: Vec<(Time, Parted<P>)>,
+}
+
+impl<P: Protocol> World<P> {
+    /// Whether this message travels on a shared connection that a partition stops, or has stopped.
+    #[inline(always)]
+    pub(super) fn meets_outage(&self, from: NodeId, to: NodeId, message: &P) -> bool {
+        // For most protocols the compiler knows the first answer, so the question costs them nothing.
+        !message.retransmitted_for().is_zero()
+            && (self.is_parted(from, to) || self.stalled.contains_key(&self.connection(from, to)))
+            && message.shares_connection(&self.hosts[from.index()].node, to)
+    }
+
+    #[cold]
+    pub(super) fn send_in_outage(&mut self, Parted { from, to, cause, message }: Parted<P>) {
+        let connection = self.connection(from, to);
+        let Some(mut stalled) = self.stalled.remove(&connection) else {
+            // This message is the oldest segment.
+            self.pass(Parted { from, to, cause, message }, Tries::default());
+            return self.stall(connection, Stalled { tries: Tries::default(), waiting: Vec::new() });
+        };
+        let (kind, passage) = (message.kind(), Delivery::Cut);
+        self.stats.count_send(kind, message.size(), &passage);
+        self.fault_free.disturb(self.now);
+        let record = || RecordKind::Send { to, kind, text: format!("{message:?}"), passage };
+        let cause = self.trace(Some(cause), Some(from), record);
+        stalled.waiting.push((self.now + message.retransmitted_for(), Parted { from, to, cause, message }));
+        self.stalled.insert(connection, stalled);
+    }
+
+    /// The connection repeats its oldest segment. If that is acknowledged, what has waited goes on.
+    #[cold]
+    pub(super) fn try_connection(&mut self, connection: Connection) {
+        let mut stalled = self.stalled.remove(&connection).expect("only its event ends a stall");
+        let Connection { from, to, .. } = connection;
+        if connection != self.connection(from, to) {
+            return;
+        }
+        stalled.waiting.retain(|(given_up, _)| self.now < *given_up);
+        if self.is_parted(from, to) {
+            return self.stall(connection, stalled);
+        }
+        for (_, parted) in stalled.waiting {
+            self.pass(parted, Tries::default());
+        }
+    }
+
+    fn stall(&mut self, connection: Connection, mut stalled: Stalled<P>) {
+        stalled.tries = stalled.tries.next();
+        self.queue.push(self.now + stalled.tries.last_wait, Event::TryConnection(connection));
+        self.stalled.insert(connection, stalled);
+    }
+
+    fn connection(&self, from: NodeId, to: NodeId) -> Connection {
+        Connection { from, to, incarnation: self.hosts[from.index()].incarnation }
+    }
+
+    /// Acknowledgements need the way back.
+    fn is_parted(&self, from: NodeId, to: NodeId) -> bool {
+        self.network.is_cut(from, to) || self.network.is_cut(to, from)
+    }
+}
