@@ -77,8 +77,9 @@ impl<'a> Checker<'a> {
     }
 
     /// Runs one scenario, and writes its page whatever the verdict.
-    pub(super) fn look_at(&self, stage: &Stage, scenario: &Scenario) -> Result {
-        if let Err(exit) = self.run_seeds(stage, scenario, 0..scenario.seeds, &mut |_| false)? {
+    pub(super) fn look_at(&self, stage: &Stage, scenario: &Scenario, seeds: Option<u64>) -> Result {
+        let seeds = crate::sweep::seeds(0, seeds.unwrap_or(scenario.seeds))?;
+        if let Err(exit) = self.run_seeds(stage, scenario, seeds, &mut |_| false)? {
             return Ok(exit);
         }
         let plan = self.load(stage, scenario, Class::Written, 0)?.plan();

@@ -68,9 +68,9 @@ enum Action {
         /// Its name or its number
         stage: Option<String>,
         /// Run only this scenario of the stage, and write its page even if it passes
-        #[arg(long, value_name = "NAME", conflicts_with = "seeds")]
+        #[arg(long, value_name = "NAME")]
         scenario: Option<String>,
-        /// Number of runs with random faults [default: that of the stage]
+        /// Number of runs with random faults, or of the --scenario [default: that of the stage]
         #[arg(long, value_name = "N", value_parser = how_many, allow_negative_numbers = true)]
         seeds: Option<u64>,
         /// Show a failure as it was found, which is sooner
@@ -126,7 +126,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
             let scenario = scenario.as_deref().map(|name| stage.scenario(name)).transpose()?;
             let checker = check::Checker { shrinks: !no_shrink, ..checker()? };
             return match scenario {
-                Some(scenario) => checker.look_at(stage, scenario),
+                Some(scenario) => checker.look_at(stage, scenario, *seeds),
                 None => checker.check(stage, *seeds),
             };
         }

@@ -1,8 +1,8 @@
 //! What may leave a log, and what may enter it.
 
 use super::super::cluster::Leader;
-use super::super::status::{Role, Term};
-use super::{Change, Checked, RAFT, common, forgotten, shown, violated};
+use super::super::status::{Role, Status, Term};
+use super::{Change, Checked, RAFT, common, forgotten, shown_beside, violated};
 
 pub(super) fn check(change: &Change) -> Checked {
     let Change { node, old, new, is_restart, .. } = *change;
@@ -27,7 +27,7 @@ fn check_removal(&Change { cluster, node, old, new, is_restart }: &Change, kept:
     if leaders.any(|(_, leader)| leader.node != node && leader.log.get(kept) != Some(&term)) {
         return Ok(());
     }
-    let logs = format!("its log was {}, and is {}", shown(&old.log), shown(&new.log));
+    let logs = format!("its log {}", before_and_after(old, new));
     if is_restart {
         let text = format!("{node} has lost entry {index} of term {term} in its restart: {logs}");
         return forgotten(cluster, node, &RAFT, "forgets-log", &text);
@@ -58,7 +58,7 @@ fn check_addition(&Change { cluster, node, old, new, is_restart }: &Change) -> C
     if is_restart {
         let first = common(&old.log, &new.log) + 1;
         let text = format!("{node} has started again with a log that no leader had, from entry {first} on");
-        let text = format!("{text}: it was {}, and is {}", shown(&old.log), shown(&new.log));
+        let text = format!("{text}: it {}", before_and_after(old, new));
         return forgotten(cluster, node, &RAFT, "forgets-log", &text);
     }
     if let Some((term, leader)) = sources().next_back() {
@@ -66,11 +66,12 @@ fn check_addition(&Change { cluster, node, old, new, is_restart }: &Change) -> C
             format!("{node} is in term {}, and takes entries from {}, which led term {term}", old.term, leader.node);
         return violated(&RAFT, "obeys-old-leader", text);
     }
-    let mut text = format!("the log of {node} was {}, and is {}", shown(&old.log), shown(&new.log));
+    let mut text = format!("the log of {node} {}", before_and_after(old, new));
     let Some((term, leader)) = cluster.leaders().rfind(|(term, _)| *term <= new.term) else {
         return violated(&RAFT, "misplaces-entries", format!("{text}, although no server has led yet"));
     };
-    text += &format!("; that of {}, the leader of term {term}, is {}", leader.node, shown(&leader.log));
+    let leaders_log = shown_beside(&leader.log, &new.log);
+    text += &format!("; that of {}, the leader of term {term}, is {leaders_log}", leader.node);
     let last = new.log.len() - 1;
     let mistake = match old.log.get(last) {
         _ if leader.log.get(last) == new.log.last() => "no-consistency-check",
@@ -78,4 +79,8 @@ fn check_addition(&Change { cluster, node, old, new, is_restart }: &Change) -> C
         _ => "misplaces-entries",
     };
     violated(&RAFT, mistake, text)
+}
+
+fn before_and_after(old: &Status, new: &Status) -> String {
+    format!("was {}, and is {}", shown_beside(&old.log, &new.log), shown_beside(&new.log, &old.log))
 }

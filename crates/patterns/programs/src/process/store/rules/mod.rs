@@ -167,10 +167,33 @@ pub(super) fn common(one: &[Term], other: &[Term]) -> usize {
 
 /// The terms of a log as a status line has them, or those of its end.
 fn shown(log: &[Term]) -> String {
+    shown_beside(log, log)
+}
+
+/// The same, but with the first entry in which the log differs from the `other`.
+fn shown_beside(log: &[Term], other: &[Term]) -> String {
     const MOST: usize = 12;
-    let terms: Vec<String> = log[log.len().saturating_sub(MOST)..].iter().map(Term::to_string).collect();
-    match log.len() {
-        0..=MOST => format!("[{}]", terms.join(",")),
-        entries => format!("[…,{}] of {entries} entries", terms.join(",")),
+    const BEFORE_DIFFERENCE: usize = 2;
+    let entries = log.len();
+    let start = entries.saturating_sub(MOST).min(common(log, other).saturating_sub(BEFORE_DIFFERENCE));
+    let terms = log[start..].iter().take(MOST).map(Term::to_string).collect::<Vec<_>>().join(",");
+    match (start, start + MOST < entries) {
+        (0, false) => format!("[{terms}]"),
+        (0, true) => format!("[{terms},…] of {entries} entries"),
+        (_, false) => format!("[…,{terms}] of {entries} entries"),
+        (_, true) => format!("[…,{terms},…] from entry {} of {entries}", start + 1),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn two_logs_with_the_same_end_are_shown_where_they_differ() {
+        let log = |stale: Term| [vec![1; 5], vec![stale], vec![3; 20]].concat();
+        assert_eq!(shown(&log(1)), shown(&log(2)));
+        assert_eq!(shown_beside(&log(2), &log(1)), "[…,1,1,2,3,3,3,3,3,3,3,3,3,…] from entry 4 of 26");
+        assert_eq!(shown_beside(&[1, 2], &log(1)), "[1,2]");
     }
 }

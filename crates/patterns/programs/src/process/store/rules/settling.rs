@@ -7,7 +7,7 @@ use super::super::super::properties::{remotes, seat};
 use super::super::cluster::{Cluster, Election};
 use super::super::status::{Role, Status};
 use super::super::{SNAPSHOT_EVERY, Stage};
-use super::{Change, Checked, SETTLES, common, shown, status_of, violated};
+use super::{Change, Checked, SETTLES, common, shown, shown_beside, status_of, violated};
 use faultlab_check::Findings;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -74,12 +74,15 @@ pub(super) fn check(cluster: &Cluster, world: &World<Msg>, findings: &mut Findin
     checked.or_else(|finding| {
         check_contact(cluster)?;
         up.iter().try_for_each(|node| check_silence(cluster, *node))?;
-        let leaders = cluster.statuses().filter(|(node, status)| status.role == Role::Leader && up.contains(node));
-        if let Some((leader, _)) = leaders.max_by_key(|(_, status)| status.term) {
+        if let Some((leader, _)) = latest_leader(cluster.statuses().filter(|(node, _)| up.contains(node))) {
             check_heartbeats(cluster, leader)?;
         }
         Err(finding)
     })
+}
+
+fn latest_leader<'a>(servers: impl Iterator<Item = (NodeId, &'a Status)>) -> Option<(NodeId, &'a Status)> {
+    servers.filter(|(_, status)| status.role == Role::Leader).max_by_key(|(_, status)| status.term)
 }
 
 /// Whether no server has changed its role or its term for long.
@@ -116,8 +119,7 @@ fn check_silence(cluster: &Cluster, node: NodeId) -> Checked {
 }
 
 fn check_agreement(cluster: &Cluster, servers: &[(NodeId, &Status)], is_awaited: bool) -> Checked {
-    let leaders = servers.iter().filter(|(_, status)| status.role == Role::Leader);
-    let Some(&(leader, leading)) = leaders.max_by_key(|(_, status)| status.term) else {
+    let Some((leader, leading)) = latest_leader(servers.iter().copied()) else {
         return explain_vacancy(cluster);
     };
     for &(node, status) in servers.iter().filter(|(node, _)| *node != leader) {
@@ -157,7 +159,8 @@ fn check_follower((leader, leading): (NodeId, &Status), (node, status): (NodeId,
     let same = common(&status.log, &leading.log);
     if same < leading.log.len() {
         let mistake = if same < leading.snapshot { "sends-no-snapshot" } else { "never-catches-up" };
-        let text = format!("{leads} with the log {}, and {node} still has {}", shown(&leading.log), shown(&status.log));
+        let (leaders, own) = (shown_beside(&leading.log, &status.log), shown_beside(&status.log, &leading.log));
+        let text = format!("{leads} with the log {leaders}, and {node} still has {own}");
         return violated(&SETTLES, mistake, text);
     }
     if status.commit < leading.commit {
