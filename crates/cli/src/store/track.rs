@@ -117,7 +117,10 @@ impl Stage {
 
     pub(super) fn scenario(&self, name: &str) -> Result<&Scenario> {
         self.scenarios.iter().find(|scenario| scenario.name == name).ok_or_else(|| {
-            let help = help_for("scenarios", name, self.scenarios.iter().map(|scenario| scenario.name.as_str()));
+            let help = match name == self.sweep.name {
+                true => "the random faults come last in each check: leave out --scenario, and choose --seeds".into(),
+                false => help_for("scenarios", name, self.scenarios.iter().map(|scenario| scenario.name.as_str())),
+            };
             Failure::input(format!("the stage `{}` has no scenario `{name}`", self.name), help)
         })
     }

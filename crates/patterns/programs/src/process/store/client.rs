@@ -211,6 +211,9 @@ impl Client {
 
     /// Opens a session, and tries a key without a value and one with the empty string.
     async fn begin(&mut self) -> Outcome {
+        if self.stage == Stage::Sessions {
+            self.use_unknown_session().await?;
+        }
         if self.stage.has_sessions() {
             self.open_session().await?;
         }
@@ -241,6 +244,16 @@ impl Client {
         self.session = Some(number);
         self.seq = 0;
         Ok(())
+    }
+
+    async fn use_unknown_session(&mut self) -> Outcome {
+        // A store is unlikely to give out this number, whether it counts or draws them.
+        let body = json!({ "value": "1", "session": 2_000_000_011, "seq": 1 }).to_string();
+        let answer = self.call(&Request { method: "PUT", path: format!("/keys/{}", self.key), body }).await?;
+        match answer.status {
+            410 => Ok(()),
+            _ => answer.wrong(Wrong::Interface, "and not 410, although that session was never opened"),
+        }
     }
 
     /// A `cas` fails, a new session makes its condition true, and the old one repeats it.
