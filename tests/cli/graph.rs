@@ -169,11 +169,11 @@ fn cause(duration: &str, more: &str) -> String {
 fn a_cause_names_the_breaker_that_outlasts_it() {
     let more = "config.calls.breaker = { failures = 3, cooldown = '30s' }\nconfig.services = { shop.calls = ['db'], db = {} }\n\
         fault = [{ at = '5s', for = '1s', errors.who = 'db' }]";
-    assert!(cause("20s", more).contains("Afterwards a breaker"));
+    assert!(cause("20s", more).contains("Afterwards callers held back"));
     let replaced = "config.calls.breaker = { failures = 3, cooldown = '30s' }\n\
         config.services = { shop.calls = ['db'], db = { instances = 2, database.failover = '1s' } }\n\
         fault = [{ at = '5s', crash = 'db-1' }]";
-    assert!(cause("20s", replaced).contains("While instances could serve, a breaker"));
+    assert!(cause("20s", replaced).contains("While instances could serve, callers held back"));
 }
 
 #[test]

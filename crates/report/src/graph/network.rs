@@ -70,6 +70,14 @@ pub(super) fn locate(graph: &mut CallGraph) {
     }
 }
 
+/// Whether only the backoff of TCP explains a bad network: it follows a partition, and does not last much longer than that did.
+pub(super) fn is_backoff(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
+    let health = &graph.nodes[service].health[..slices.start];
+    let Some(last) = health.iter().rposition(|health| *health == Health::CutOff) else { return false };
+    let length = health[..=last].iter().rev().take_while(|health| **health == Health::CutOff).count();
+    slices.end <= last + length + NEAR && graph.targets.iter().all(|target| target.health != Some(Health::Network))
+}
+
 /// What else suffered from the network during the trouble of a service, in words.
 pub(super) fn extent(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<String> {
     let is_delayed = |node: &usize| {

@@ -6,7 +6,7 @@
 use super::links::Parted;
 use super::retransmit::Tries;
 use super::{Event, World};
-use crate::actor::Protocol;
+use crate::actor::{Protocol, Undelivered};
 use crate::engine::trace::{Delivery, RecordKind};
 use crate::engine::{NodeId, Time};
 
@@ -21,6 +21,8 @@ pub(super) struct Connection {
 /// A connection that waits for its next retransmission.
 pub(super) struct Stalled<P> {
     tries: Tries,
+    /// The incarnation of the receiver when it stalled.
+    receiver: u32,
     /// Each with the time at which its sender gives it up.
     waiting: Vec<(Time, Parted<P>)>,
 }
@@ -38,18 +40,21 @@ impl<P: Protocol> World<P> {
     #[cold]
     pub(super) fn send_in_outage(&mut self, Parted { from, to, cause, message }: Parted<P>) {
         let connection = self.connection(from, to);
-        let Some(mut stalled) = self.stalled.remove(&connection) else {
-            // This message is the oldest segment.
-            self.pass(Parted { from, to, cause, message }, Tries::default());
-            return self.stall(connection, Stalled { tries: Tries::default(), waiting: Vec::new() });
-        };
+        if !self.stalled.contains_key(&connection) {
+            let receiver = self.hosts[to.index()].incarnation;
+            self.stall(connection, Stalled { tries: Tries::default(), receiver, waiting: Vec::new() });
+            // The oldest segment arrives if only its acknowledgement is cut off.
+            if !self.network.is_cut(from, to) {
+                return self.pass(Parted { from, to, cause, message }, Tries::default());
+            }
+        }
         let (kind, passage) = (message.kind(), Delivery::Cut);
         self.stats.count_send(kind, message.size(), &passage);
         self.fault_free.disturb(self.now);
         let record = || RecordKind::Send { to, kind, text: format!("{message:?}"), passage };
         let cause = self.trace(Some(cause), Some(from), record);
+        let stalled = self.stalled.get_mut(&connection).expect("it was stalled above");
         stalled.waiting.push((self.now + message.retransmitted_for(), Parted { from, to, cause, message }));
-        self.stalled.insert(connection, stalled);
     }
 
     /// The connection repeats its oldest segment. If that is acknowledged, what has waited goes on.
@@ -64,9 +69,30 @@ impl<P: Protocol> World<P> {
         if self.is_parted(from, to) {
             return self.stall(connection, stalled);
         }
+        self.last_stall = Some(self.now);
+        // A receiver that has crashed meanwhile no longer knows the connection.
+        let is_reset = stalled.receiver != self.hosts[to.index()].incarnation;
+        let mut latest = self.now;
         for (_, parted) in stalled.waiting {
-            self.pass(parted, Tries::default());
+            if !is_reset {
+                // They keep their order, or else a cancellation could overtake its request.
+                let mut passage = self.passage(&parted);
+                if let Delivery::Arrives { at } = &mut passage {
+                    latest = latest.max(*at);
+                    *at = latest;
+                }
+                self.travel(parted, passage, Tries::default());
+            } else if let Some(reset) = parted.message.bounce(Undelivered::Unread) {
+                self.transmit(to, from, reset, parted.cause);
+            }
         }
+    }
+
+    /// When a shared connection last waited for a retransmission, although its partition had ended.
+    #[doc(hidden)]
+    pub fn last_stall(&self) -> Option<Time> {
+        let waits = self.stalled.keys().any(|connection| !self.is_parted(connection.from, connection.to));
+        if waits { Some(self.now) } else { self.last_stall }
     }
 
     fn stall(&mut self, connection: Connection, mut stalled: Stalled<P>) {

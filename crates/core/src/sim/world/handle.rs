@@ -324,9 +324,21 @@ impl<P: Protocol> World<P> {
 
     /// The way of a message that is traced, or that may not simply arrive.
     #[inline(never)]
-    pub(super) fn pass(&mut self, Parted { from, to, cause, message }: Parted<P>, tries: Tries) {
+    pub(super) fn pass(&mut self, parted: Parted<P>, tries: Tries) {
+        let passage = self.passage(&parted);
+        self.travel(parted, passage, tries);
+    }
+
+    /// What the network does with a message that is sent now.
+    #[inline]
+    pub(super) fn passage(&mut self, Parted { from, to, message, .. }: &Parted<P>) -> Delivery {
+        let parcel = Parcel { kind: message.kind(), size: message.size() };
+        self.network.send_in_phase(self.now, (*from, *to), parcel, message.phase())
+    }
+
+    #[inline]
+    pub(super) fn travel(&mut self, Parted { from, to, cause, message }: Parted<P>, passage: Delivery, tries: Tries) {
         let (kind, size) = (message.kind(), message.size());
-        let passage = self.network.send_in_phase(self.now, (from, to), Parcel { kind, size }, message.phase());
         if let Delivery::Altered { at, by } = passage {
             return self.send_altered(at, by, Parted { from, to, cause, message });
         }

@@ -99,8 +99,8 @@ pub struct Calls<T> {
     pub deeds: Vec<NodeEvent>,
     failures: Vec<(Attempt, Failure)>,
     pub(crate) mishaps: Vec<Mishap>,
-    /// The needless attempt whose cancellation an instance has confirmed in that step. It has ended, and has not failed.
-    pub(crate) needless: Option<Attempt>,
+    /// The attempts that were cancelled as needless, and have ended in that step. They have not failed.
+    pub(crate) needless: Vec<Attempt>,
 }
 
 impl<T: Copy> Calls<T> {
@@ -115,7 +115,7 @@ impl<T: Copy> Calls<T> {
             deeds: Vec::new(),
             failures: Vec::new(),
             mishaps: Vec::new(),
-            needless: None,
+            needless: Vec::new(),
         }
     }
 
@@ -132,7 +132,7 @@ impl<T: Copy> Calls<T> {
         self.deeds.clear();
         self.failures.clear();
         self.mishaps.clear();
-        self.needless = None;
+        self.needless.clear();
         if let Some(Msg::Reply { attempt, .. }) = message {
             self.deeds.push(NodeEvent::Answered { attempt: *attempt });
         }
@@ -316,15 +316,15 @@ impl<T: Copy> Calls<T> {
         // An answer that comes after the timeout, or twice, finds no attempt.
         let Some(open) = self.attempts.take(attempt) else { return };
         let Open { call: id, route: at, instance, began, reused, cancelled } = open;
-        // An instance confirms a cancellation with the status of an overload.
-        let cancelled = cancelled.filter(|_| failure == Some(Failure::Overloaded));
+        // An instance confirms a cancellation with the status of an overload. One that hangs or is cut off does not confirm it.
+        let cancelled = cancelled.filter(|_| matches!(failure, Some(Failure::Overloaded | Failure::Timeout)));
         let is_needless = cancelled == Some(Cancelled::Needless);
         let now = ctx.steady();
         let route = &mut self.routes[at as usize];
         let status = failure.map_or(Status::Ok, Failure::status);
         let forgotten = status == Status::TimedOut && route.plan.has(Bug::TimeoutStaysOpen);
         if is_needless {
-            self.needless = Some(attempt);
+            self.needless.push(attempt);
             route.forget(now, instance, now.since(began));
         } else if !forgotten {
             route.record(now, instance, now.since(began), status == Status::Ok);

@@ -193,7 +193,7 @@ impl Observer {
                     numbers.requests += 1;
                     numbers.retries += retries;
                 }
-                NodeEvent::Ended { route, instance, attempt, status } if calls.needless != Some(attempt) => {
+                NodeEvent::Ended { route, instance, attempt, status } if !calls.needless.contains(&attempt) => {
                     let failure = if status == Status::Ok { None } else { failures.next() };
                     let open = *entry(&mut caller.attempts, attempt.place);
                     let call = entry(&mut caller.calls, open.call);

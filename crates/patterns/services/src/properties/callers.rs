@@ -49,10 +49,10 @@ pub(super) struct Caller(Vec<Traffic>);
 
 impl Caller {
     pub(super) fn check<T>(&mut self, calls: &Calls<T>, step: &mut Step) {
-        self.check_events(&calls.routes, &calls.deeds, calls.needless, step);
+        self.check_events(&calls.routes, &calls.deeds, &calls.needless, step);
     }
 
-    fn check_events(&mut self, routes: &[Route], events: &[NodeEvent], needless: Option<Attempt>, step: &mut Step) {
+    fn check_events(&mut self, routes: &[Route], events: &[NodeEvent], needless: &[Attempt], step: &mut Step) {
         if self.0.len() < routes.len() {
             self.0.extend(routes[self.0.len()..].iter().map(|route| Traffic::new(route, step.now)));
         }
@@ -110,7 +110,7 @@ impl Traffic {
         Self { open: vec![0; route.plan.to.len()], covered, counted_until: now, ..Self::default() }
     }
 
-    fn follow(&mut self, event: &NodeEvent, route: &Route, needless: Option<Attempt>, step: &mut Step) {
+    fn follow(&mut self, event: &NodeEvent, route: &Route, needless: &[Attempt], step: &mut Step) {
         match *event {
             NodeEvent::Called { .. } => self.earn(route, step.now, true),
             // A retry is paid for when the caller decides on it: after their backoffs, several may be sent at once.
@@ -131,7 +131,7 @@ impl Traffic {
                 }
                 self.check_breaker(route, step);
             }
-            NodeEvent::Ended { instance, attempt, .. } if needless == Some(attempt) => {
+            NodeEvent::Ended { instance, attempt, .. } if needless.contains(&attempt) => {
                 self.open[instance as usize] -= 1;
                 self.trying = false;
             }

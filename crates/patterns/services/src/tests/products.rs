@@ -1,6 +1,7 @@
 //! What products do by default, as their sources say.
 
 use super::{count, run_for};
+use faultlab_check::Verdict;
 use faultlab_scenario::Pattern;
 use faultlab_services::Services;
 
@@ -89,6 +90,48 @@ fn grpc_calls_wait_for_one_retransmission_after_a_partition() {
         assert!(ok("grpc-go", "28s") > ok("grpc-go", "2s") + 5, "{cut}");
         assert!(ok("envoy", "18s") > ok("envoy", "2s") + 5, "{cut}");
     }
+}
+
+#[test]
+fn grpc_calls_that_wait_for_a_retransmission_fail_if_their_server_has_crashed() {
+    let failed = |crash: &str| {
+        let calls = "[config.calls]\nprofile = 'grpc-go'\n[workload]\npace = { rate = '5/s' }";
+        let fault = "[[fault]]\nat = '1s'\nfor = '4s'\npartition = [['c*'], ['shop']]";
+        run_for("12s", &format!("[config.services]\nshop = {{ instances = 2 }}\n{calls}\n{fault}\n{crash}"))
+            .stats
+            .failed
+    };
+    assert_eq!(failed(""), 0);
+    assert!(failed("[[fault]]\nat = '3s'\ncrash = 'shop-1'") > 10);
+    assert!(failed("[[fault]]\nat = '3s'\nfor = '100ms'\ncrash = 'shop-1'") > 10);
+}
+
+/// The hedges go to the second instance, and win. What has waited for the first one arrives there with its cancellation.
+#[test]
+fn attempts_that_a_hedge_has_cancelled_stay_cancelled_in_a_partition() {
+    let run = |calls: &str| {
+        let services = "[config.services]\nshop = { instances = 2, workers = 100, time = '10ms' }";
+        let calls = format!("[config.calls]\nprofile = 'grpc-go'\nhedge = '50ms'\n{calls}");
+        let fault = "[[fault]]\nat = '1s'\nfor = '4s'\npartition = [['c*'], ['shop-1']]";
+        run_for("10s", &format!("{services}\n{calls}\n[workload]\nclients = 1\npace = {{ rate = '20/s' }}\n{fault}"))
+    };
+    let patient = run("");
+    assert!(count(&patient, "hedges") > 80);
+    assert_eq!(count(&patient, "cancelled"), count(&patient, "hedges"));
+    // An ejected instance would need no more hedges.
+    assert!(count(&run("timeout = '1s'\neject = { failures = 5, most = '50%' }"), "hedges") > 80);
+}
+
+/// The partition ends at 37 s, and the connection resumes at 61 s, in the last tenth of the run.
+#[test]
+fn a_connection_that_resumes_late_is_no_failure_to_recover() {
+    let verdict = |duration: &str, lasts: &str| {
+        let calls = "[config.calls]\nprofile = 'grpc-go'\ntimeout = '1s'\n[workload]\npace = { rate = '20/s' }";
+        let fault = format!("[[fault]]\nat = '10s'\n{lasts}\npartition = [['c*'], ['shop']]");
+        run_for(duration, &format!("[config.services]\nshop = {{}}\n{calls}\n{fault}")).verdict
+    };
+    assert_eq!(verdict("65s", "for = '27s'"), Verdict::Unknown);
+    assert_eq!(verdict("80s", "for = '27s'"), Verdict::Pass);
 }
 
 #[test]

@@ -7,6 +7,8 @@ const EMBED: &str = "server/embed/config.go";
 const SERVER: &str = "server/etcdserver/server.go";
 const RANGE: &str = "`election_timeout` is the range that servers draw from. For the product's 5 s write \"5s..10s\".";
 const SNAPSHOTS: &str = "Heartbeats go on while a server takes a snapshot. Its log is cut after `snapshot_work`.";
+const INSTALLS: &str = "A follower that installs a snapshot is silent for `snapshot_work`. In the product it goes on \
+     answering heartbeats, so a leader that needs it for its majority stays.";
 const LOSS: &str = "A lost message is repeated only after a timeout of Raft or of the client. The product uses TCP, which \
      mostly repeats it sooner, so it suffers less from a lossy network.";
 
@@ -62,6 +64,7 @@ fn etcd() -> ProfileInfo {
         )
         .difference("A member that has lost its disk joins again by itself. In etcd it must be removed and added anew.")
         .difference(RANGE)
+        .difference(INSTALLS)
         .difference(LOSS)
         .difference(
             "Repeated writes are recognised by the client's session. etcd has no such sessions, so a write that \
@@ -112,6 +115,7 @@ fn hashicorp() -> ProfileInfo {
              in a quick rolling restart writes can stall for that long, without an election.",
         )
         .difference(RANGE)
+        .difference(INSTALLS)
         .difference(LOSS)
         .difference_under(
             &["disk_full", "disk_error"],

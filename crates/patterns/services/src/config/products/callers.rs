@@ -56,6 +56,11 @@ fn with_grpc(info: ProfileInfo) -> ProfileInfo {
             "A connection opens at once, even to an instance that hangs. grpc-go uses a new connection only after the \
              server has answered on it, and pick_first tries the next address after 250 ms.",
         )
+        .difference_under(
+            &["degrade"],
+            "Each message that the network loses is sent again by itself. In grpc-go later calls wait behind it, so after \
+             a loss of nearly all messages the outage goes on as after a partition.",
+        )
         .difference("A silent connection stays open. With keepalive pings, which are off by default, grpc-go closes it.")
         .difference("With a `total_timeout`, `timeout` is for each attempt. In grpc-go that takes retries in your own code.")
         .difference("`retries` has no upper limit. grpc-go makes at most five attempts, unless WithMaxCallAttempts allows more.")

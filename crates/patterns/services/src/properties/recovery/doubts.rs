@@ -32,14 +32,14 @@ impl Recovery {
             || last > self.baseline.all.max(halfway + FLUCTUATION / 2)
     }
 
-    /// Whether instances could start and breakers could close between the last change and the last tenth.
+    /// Whether instances could start, breakers could close and connections could resume between the last change and the last tenth.
     pub(super) fn had_time(&self, world: &World<Msg>) -> bool {
         let release = self.last_release.filter(|at| *at <= world.now());
         let has_restarts = world.ids().any(|node| world.is_up(node) && world.incarnation(node) > 0)
             || world.stats().note("oom_kills") > 0;
         let startup = if has_restarts || release.is_some() { self.startup } else { Span::ZERO };
         let needed = world.on_slowest_clock(startup + longest_rest(world)) + self.usual;
-        let changed = world.last_fault_change().max(release);
+        let changed = world.last_fault_change().max(release).max(world.last_stall());
         changed.is_none_or(|changed| changed + needed <= Time::ZERO + tenth(world).times(9))
     }
 
