@@ -311,12 +311,14 @@ impl Client {
         let Some(request) = self.old_write.take().filter(|_| self.session.is_some()) else { return Ok(()) };
         self.swap_own().await?;
         let answer = self.call(&request).await?;
-        let old: Value = serde_json::from_str(&request.body).expect("the client wrote it");
-        let old = old["value"].as_str().unwrap_or_default();
-        match self.swap(&self.key.clone(), old, old).await? {
-            (_, true) => answer.wrong(Wrong::LateCopy, "and that old request has undone later writes of its session"),
-            (_, false) => Ok(()),
+        let (key, value) = (self.key.clone(), self.value.clone());
+        if self.swap(&key, &value, &value).await?.1 {
+            return Ok(());
         }
+        // If the copy was refused, the last write must have been lost before.
+        let kind = if answer.status == 410 { Wrong::Lost } else { Wrong::LateCopy };
+        answer
+            .wrong(kind, &format!("and after that old request the key lacks the last value written, {}", json!(value)))
     }
 
     /// Makes sure that its key has the last value. A read tries the other servers first, in case one wrongly believes that it leads.

@@ -60,12 +60,16 @@ pub(in super::super) fn on_note(cluster: &mut Cluster, client: NodeId, note: Not
         Note::Wrong { reply, kind, text } => {
             let text = format!("{client} asked {}: {text}", reply.node());
             let has_stepped_down = cluster.stage.has_raft() && cluster.server(reply.node()).changed > reply.asked();
+            let is_doubtful = cluster.clients.writes.get(&client).is_some_and(|write| write.is_doubtful);
             match kind {
                 Wrong::Interface | Wrong::Swapped | Wrong::Lost if has_stepped_down => {
                     violated(&ANSWERS, "answers-for-lost-entry", format!("{text}; its term ended meanwhile"))
                 }
                 Wrong::Interface => violated(&ANSWERS, "wrong-interface", text),
                 Wrong::Swapped => violated(&ANSWERS, "cas-ignores-from", text),
+                Wrong::LateCopy if is_doubtful && cluster.stage.has_raft() => {
+                    explain_loss(cluster, client, reply, &text)
+                }
                 Wrong::LateCopy => violated(&ANSWERS, "applies-late-copy", text),
                 Wrong::Repeated | Wrong::SessionLost => explain_session(cluster, client, reply, &text),
                 Wrong::Stale => explain_read(cluster, reply, &text).and(explain_loss(cluster, client, reply, &text)),
@@ -208,6 +212,9 @@ pub(super) fn check_history(cluster: &Cluster, world: &World<Msg>, findings: &mu
         Verdict::Unknown => findings.unknown(ANSWERS.name, judgement.headline),
         Verdict::Fail if cluster.servers.iter().any(|server| server.is_restored) => {
             return violated(&ANSWERS, "snapshot-lacks-values", judgement.headline);
+        }
+        Verdict::Fail if !cluster.stage.has_raft() && cluster.servers[0].restarted.is_some() => {
+            return forgotten(cluster, NodeId(0), &ANSWERS, "forgets-writes", &judgement.headline);
         }
         Verdict::Fail => return violated(&ANSWERS, "not-linearizable", judgement.headline),
     }
