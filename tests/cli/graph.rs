@@ -166,6 +166,19 @@ fn cause(duration: &str, more: &str) -> String {
 
 #[test]
 #[ignore = "long"]
+fn a_cause_tells_the_backoff_of_tcp_from_a_bad_network() {
+    let file = |fault: &str| {
+        format!(
+            "config = {{ services.api = {{}}, calls = {{ profile = 'grpc-go', timeout = '1s' }} }}\nworkload.pace.rate = '20/s'\n\
+             fault = [{{ at = '10s', for = '14s', {fault} }}]"
+        )
+    };
+    assert!(cause("50s", &file("partition = [['c*'], ['api']]")).contains("waited for TCP to resend"));
+    assert!(cause("50s", &file("degrade = { from = 'c*', to = 'api', loss = '90%' }")).contains("lost or delayed"));
+}
+
+#[test]
+#[ignore = "long"]
 fn a_cause_names_the_breaker_that_outlasts_it() {
     let more = "config.calls.breaker = { failures = 3, cooldown = '30s' }\nconfig.services = { shop.calls = ['db'], db = {} }\n\
         fault = [{ at = '5s', for = '1s', errors.who = 'db' }]";

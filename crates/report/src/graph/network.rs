@@ -70,12 +70,18 @@ pub(super) fn locate(graph: &mut CallGraph) {
     }
 }
 
-/// Whether only the backoff of TCP explains a bad network: it follows a partition, and does not last much longer than that did.
-pub(super) fn is_backoff(graph: &CallGraph, service: usize, slices: &Range<usize>) -> bool {
-    let health = &graph.nodes[service].health[..slices.start];
-    let Some(last) = health.iter().rposition(|health| *health == Health::CutOff) else { return false };
-    let length = health[..=last].iter().rev().take_while(|health| **health == Health::CutOff).count();
-    slices.end <= last + length + NEAR && graph.targets.iter().all(|target| target.health != Some(Health::Network))
+/// Whether only the backoff of TCP explains a bad network: it follows partitions, and does not last longer than they did.
+pub(super) fn is_backoff(graph: &CallGraph, slices: &Range<usize>) -> bool {
+    let faults = |health| {
+        let all = graph.targets.iter().zip(&graph.faults);
+        all.filter(move |(target, _)| target.health == Some(health)).map(|(_, (_, time))| time)
+    };
+    let earlier = || faults(Health::CutOff).filter(|cut| cut.from <= graph.start_of(slices.start));
+    let (Some(first), Some(last)) = (earlier().map(|cut| cut.from).min(), earlier().map(|cut| cut.to).max()) else {
+        return false;
+    };
+    faults(Health::Network).next().is_none()
+        && graph.start_of(slices.end.saturating_sub(NEAR)) <= last + last.since(first)
 }
 
 /// What else suffered from the network during the trouble of a service, in words.

@@ -91,7 +91,7 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
         Health::Failing => format!("failed {} of its requests", share(own.own_errors)),
         Health::Rejecting => format!("rejected {} of its requests", share(own.errors.overloaded)),
         Health::TimingOut => format!("answered {} of its requests too late", share(own.errors.timeout)),
-        Health::Network if network::is_backoff(graph, service, &phase.slices) => "waited for TCP to resend".to_owned(),
+        Health::Network if network::is_backoff(graph, &phase.slices) => "waited for TCP to resend".to_owned(),
         Health::Network => "had messages lost or delayed by the network".to_owned(),
         Health::HeldBack => "had calls held back by its callers".to_owned(),
         Health::OutOfMemory => "ran out of memory".to_owned(),
