@@ -174,6 +174,7 @@ fn a_cause_tells_the_backoff_of_tcp_from_a_bad_network() {
         )
     };
     assert!(cause("50s", &file("partition = [['c*'], ['api']]")).contains("waited for TCP to resend"));
+    assert!(cause("600s", &file("partition = [['c*'], ['api']]")).contains("(times are rounded to 5 s)"));
     assert!(cause("50s", &file("degrade = { from = 'c*', to = 'api', loss = '90%' }")).contains("lost or delayed"));
 }
 

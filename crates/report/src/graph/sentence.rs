@@ -6,6 +6,10 @@ use super::health::{
 use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service, USERS, background, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
+use faultlab_core::engine::{Span, Time};
+
+/// A slice of this length can hide a trouble, or make it look much longer.
+const COARSE: Span = Span::from_secs(5);
 
 /// As in "db was saturated from 20 s to 35 s (queue up to 900), so requests failed along users → shop → db."
 pub(super) fn of(graph: &CallGraph, cause: &Cause, is_doubtful: bool) -> String {
@@ -25,7 +29,11 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, is_doubtful: bool) -> String 
         Effect::None if is_unexplained => "and it is not clear whether that is why requests failed".to_owned(),
         Effect::None => "but no request of users failed because of it".to_owned(),
     };
-    format!("{} {}, {effect}.{}", service.name, phases.join(" and "), aftermath(graph, cause).unwrap_or_default())
+    let mut phases = phases.join(" and ");
+    if graph.slice >= COARSE {
+        phases += &format!(" (times are rounded to {})", seconds(Time::ZERO + graph.slice));
+    }
+    format!("{} {phases}, {effect}.{}", service.name, aftermath(graph, cause).unwrap_or_default())
 }
 
 /// A breaker that opens for a short trouble, or for that of one instance, can cost far more than the trouble.
@@ -93,6 +101,9 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
         Health::TimingOut => format!("answered {} of its requests too late", share(own.errors.timeout)),
         Health::Network if network::is_backoff(graph, &phase.slices) => "waited for TCP to resend".to_owned(),
         Health::Network => "had messages lost or delayed by the network".to_owned(),
+        Health::NotReady if numbers.errors.refused == 0 && network::is_backoff(graph, &phase.slices) => {
+            "reset connections".to_owned()
+        }
         Health::HeldBack => "had calls held back by its callers".to_owned(),
         Health::OutOfMemory => "ran out of memory".to_owned(),
         Health::PoolExhausted => "needed more connections than its callers' pools have".to_owned(),
