@@ -117,7 +117,8 @@ fn attempts_that_a_hedge_has_cancelled_stay_cancelled_in_a_partition() {
     };
     let patient = run("");
     assert!(count(&patient, "hedges") > 80);
-    assert_eq!(count(&patient, "cancelled"), count(&patient, "hedges"));
+    // The request that was under way at the cut may have ended by itself.
+    assert!(count(&patient, "cancelled") + 1 >= count(&patient, "hedges"));
     // An ejected instance would need no more hedges.
     assert!(count(&run("timeout = '1s'\neject = { failures = 5, most = '50%' }"), "hedges") > 80);
 }
