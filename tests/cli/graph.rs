@@ -428,3 +428,63 @@ fn a_cancelled_request_is_neither_an_overload_nor_a_slowdown() {
     let full = told("config.services.a = { time = '100ms', queue = 1000 }\nworkload.pace.rate = '150/s'");
     assert!(full.contains("saturated") && !full.contains("as long"), "{full}");
 }
+
+#[test]
+fn a_crash_ends_a_pause() {
+    let more = "config = { services.db.startup = '0s', calls.timeout = '200ms' }\nworkload.pace.rate = '20/s'\n\
+        fault = [{ at = '5s', pause = 'db' }, { at = '10s', for = '1s', crash = 'db' }]";
+    let text = cause("30s", more);
+    assert!(text.contains("was paused from 5 s to 10 s"), "{text}");
+}
+
+#[test]
+fn each_outage_has_its_own_times_and_instances() {
+    let more = "config.services.db = { instances = 2, startup = '0s' }\nworkload.pace.rate = '20/s'\n\
+        fault = [{ at = '4s', for = '10s', crash = 'db-1' }, { at = '10s', for = '4s', crash = 'db-2' }, { at = '16s', for = '2s', crash = 'db-1' }]";
+    let text = cause("30s", more);
+    for part in ["from 4 s to 10 s (1 of 2", "from 10 s to 14 s (2 of 2", "from 16 s to 18 s (1 of 2"] {
+        assert!(text.contains(part), "{text}");
+    }
+}
+
+/// The crash fails the calls that the partition alone only delays, so the run itself meets the bound on the latency.
+#[test]
+fn a_fault_breaks_the_bounds_that_a_run_with_it_alone_misses() {
+    let file = |faults: &str| {
+        format!(
+            "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '20/s'\n\
+            config = {{ services = {{ api = {{ calls = ['pay'], blocking = false }}, pay = {{}} }}, calls.profile = 'grpc-go' }}\n\
+            expect = {{ success_rate = '>= 99%', latency_p99 = '<= 500ms' }}\nfault = [{faults}]"
+        )
+    };
+    let faults =
+        ["{ at = '8s', for = '2s', crash = 'pay' }", "{ at = '5s', for = '10s', partition = [['api'], ['pay']] }"];
+    let both = summary(&file(&faults.join(", ")));
+    for (fault, control) in faults.iter().zip(both["controls"]["faults"].as_array().unwrap()) {
+        let alone = summary(&file(fault));
+        let missed = alone["expectations"].as_array().unwrap().iter().filter(|bound| bound["status"] == "unmet");
+        let missed: Vec<&Value> = missed.map(|bound| &bound["name"]).collect();
+        assert!(!missed.is_empty() && control["breaks_alone"] == json!(missed), "{control}: {missed:?}");
+    }
+}
+
+#[test]
+fn a_service_cannot_serve_behind_a_partition_that_a_breaker_hides() {
+    let more = "config = { services = { api.calls = ['db'], db = {} }, calls = { timeout = '100ms', breaker = { failures = 3, cooldown = '5s' } } }\n\
+        workload.pace.rate = '20/s'\nfault = [{ at = '5s', partition = [['api'], ['db']] }]";
+    let text = cause("30s", more);
+    assert!(text.contains("cut off from callers from 5 s to the end") && !text.contains("could serve"), "{text}");
+}
+
+/// Without the pause, `api` is saturated by the calls that wait for `db`. That must not pass the blame on to the pause.
+#[test]
+fn a_harmless_fault_does_not_inherit_the_failures_of_its_service() {
+    let found = summary(
+        "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '80/s'\n\
+        config.calls = { profile = 'grpc-go', timeout = '1s' }\n\
+        config.services = { api = { profile = 'grpc-go', instances = 2, time = '10ms', cores = 1, calls = ['db'] }, db = {} }\n\
+        fault = [{ at = '5s', pause = 'api-2' }, { at = '10s', partition = [['db'], 'rest'] }]",
+    );
+    let text = found["causes"].to_string();
+    assert!(text.contains("db was cut off") && !text.contains("instances), so requests failed"), "{text}");
+}

@@ -122,7 +122,7 @@ pub(super) fn find(graph: &mut CallGraph) {
     };
     let worded = |(rank, (_, cause)): (usize, &(u64, Cause))| {
         let mut cause = cause.clone();
-        overlaps::complete(&graph.nodes[cause.service].slices, &mut cause.phases);
+        overlaps::complete(graph, &mut cause);
         cause.text = sentence::of(graph, &cause, rank, sentence::is_dispensable(graph, cause.service));
         cause
     };
@@ -135,7 +135,7 @@ pub(super) fn relabel(graph: &mut CallGraph, node: usize, slices: Range<usize>, 
 }
 
 /// The stretches of slices with one trouble, by their beginnings.
-pub(super) fn stretches(health: &[Health]) -> Vec<(Health, Range<usize>)> {
+fn stretches(health: &[Health]) -> Vec<(Health, Range<usize>)> {
     let mut found: Vec<(Health, Range<usize>)> = Vec::new();
     for (slice, health) in health.iter().enumerate().filter(|(_, health)| health.is_trouble()) {
         match found.iter_mut().rfind(|(other, _)| other == health) {

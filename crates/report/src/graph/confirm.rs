@@ -4,9 +4,7 @@
 //! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
 use super::paths::{if_awaited, slowest_path, through_failing_caller, widest_path};
-use super::{
-    CallGraph, Cause, Effect, FaultTarget, Health, Numbers, Phase, background, causes, overlaps, sentence, signs,
-};
+use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, causes, overlaps, sentence, signs};
 use crate::timeline::Interval;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
@@ -30,7 +28,7 @@ pub(super) struct Suspect<'a> {
     /// How many bad requests it explains.
     pub(super) harm: u64,
     pub(super) is_major: bool,
-    /// Whether the run misses a bound of `[expect]` because of it.
+    /// Whether this run misses a bound of `[expect]` because of it.
     pub(super) breaks_a_bound: bool,
     /// The causes of the run that has no other fault.
     pub(super) alone: Vec<Cause>,
@@ -72,9 +70,9 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     rank(&mut all, graph, evidence);
     for Ranked { cause, .. } in &mut all {
         cause.phases.retain(|phase| signs::is_possible(&graph.nodes[cause.service], phase));
-        overlaps::keep_own_stall(&graph.nodes[cause.service].slices, &mut cause.phases);
         take_phases(graph, cause, &evidence.suspects);
         add_hidden_phases(graph, cause, &evidence.suspects);
+        overlaps::set_times(graph, cause);
         mark_slowed(graph, cause);
     }
     all.retain(|it| !it.cause.phases.is_empty());
@@ -148,23 +146,29 @@ fn of_major_faults(graph: &CallGraph, evidence: &Evidence) -> Vec<Ranked> {
         let follows = harmful().filter(|it| it.is_major).map(|it| it.harm).min();
         let surges = harmful().filter(|it| it.targets(graph).all(|(_, target)| target.services.is_empty()));
         let surge = surges.filter(|it| it.alone.iter().any(is_like)).map(|it| it.harm).max();
+        // The run may still have a fault whose harm is within chance.
+        let is_of_fault = |it: &Suspect| {
+            let mut own = it.targets(graph).filter(|(_, target)| target.services.contains(&cause.service));
+            own.any(|(_, target)| cause.phases.iter().all(|phase| target.health == Some(phase.health)))
+        };
+        let is_harmless = evidence.effect == Effect::Failed && evidence.suspects.iter().any(is_of_fault);
         Ranked {
             cause: cause.clone(),
             harm: aimed.max(usual).max(surge).or(follows).unwrap_or(0),
             is_target: aimed.is_some(),
-            is_doubtful: aimed.is_none() && sentence::is_dispensable(graph, cause.service),
+            is_doubtful: aimed.is_none() && (is_harmless || sentence::is_dispensable(graph, cause.service)),
         }
     };
     evidence.major.causes.iter().map(rank).collect()
 }
 
-/// The cause that a fault was, if its target is one service, or the link to one, for which users or a backlog wait.
+/// The cause that a fault was, if its target is a partition's, one service, or the link to one, for which users or a backlog wait.
 fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Cause> {
     let (_, target) = suspect.targets(graph).next()?;
     let health = target.health?;
-    let service = match target.services[..] {
-        [service] => service,
-        [_, callee] if matches!(health, Health::Network | Health::CutOff) => callee,
+    let service = match (health, &target.services[..]) {
+        (_, &[service]) | (Health::Network, &[_, service]) => service,
+        (Health::CutOff, all) => *all.iter().max_by_key(|service| graph.nodes[**service].total.cut)?,
         _ => return None,
     };
     let times = || suspect.targets(graph).map(|(during, _)| during);
@@ -177,22 +181,20 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
         Effect::Slowed if !slices.is_empty() => slowest_path(graph, service, &slices).unwrap_or_else(busiest),
         _ => busiest(),
     };
-    // A partition may part its target only from the services that it calls.
-    let numbers = Numbers::over(graph.nodes[service].slices.get(slices.clone())?);
-    let is_still_reached = health == Health::CutOff && numbers.cut == 0 && numbers.requests > 0;
-    let is_seen = !path.is_empty() && !slices.is_empty() && !is_still_reached;
+    let is_seen = !path.is_empty() && !slices.is_empty();
     let phases = vec![Phase { health, slices, is_intermittent: times().count() > 1 }];
     is_seen.then_some(Cause { service, phases, effect, path, text: String::new() })
 }
 
 /// Gives a cause the troubles that the run itself showed. If a minor fault is among them, it only takes their times, since that fault
-/// may have ended them early. If the run showed none, its picture gets those of the cause.
+/// may have ended them early. If the run showed none, its picture gets those of the cause. An absence shows there anyway.
 fn take_phases(graph: &mut CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
     let aimed = || suspects.iter().filter(|it| it.is_aimed_at(graph, cause));
     let is_minor = |phase: &Phase| {
-        let mut minor = aimed().filter(|it| !it.is_major).flat_map(|it| it.targets(graph));
+        let is_aside =
+            |it: &&Suspect| !it.is_major && (it.harm == 0 && !it.breaks_a_bound || aimed().any(|it| it.is_major));
+        let mut minor = aimed().filter(is_aside).flat_map(|it| it.targets(graph));
         minor.any(|(_, target)| target.health == Some(phase.health))
-            && aimed().any(|it| it.is_major)
             && cause.phases.iter().all(|it| it.health != phase.health)
     };
     let own = graph.causes.iter().find(|own| own.service == cause.service);
@@ -204,7 +206,7 @@ fn take_phases(graph: &mut CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
             phase.clone_from(seen);
         }
     }
-    for phase in cause.phases.iter().filter(|phase| !phase.is_intermittent) {
+    for phase in cause.phases.iter().filter(|phase| !phase.is_intermittent && !phase.health.is_absence()) {
         let health = &mut graph.nodes[cause.service].health[phase.slices.clone()];
         health.iter_mut().filter(|health| !health.is_trouble()).for_each(|health| *health = phase.health);
     }
@@ -235,5 +237,4 @@ fn add_hidden_phases(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect])
             }
         }
     }
-    cause.phases.order_by_key(|phase| phase.slices.start);
 }

@@ -32,6 +32,8 @@ pub struct Controls {
     pub without_faults: u64,
     /// By fault. Empty if the faults were only removed together.
     pub faults: Vec<FaultControl>,
+    /// The bounds of `[expect]` that are missed without any fault.
+    pub missed_anyway: Vec<String>,
 }
 
 /// How many requests are bad with and without one fault.
@@ -46,6 +48,22 @@ pub struct FaultControl {
     pub alone: u64,
     /// The bounds of `[expect]` that are missed because of it: with it alone, or only together with it.
     pub breaks: Vec<String>,
+    /// Those of them that are missed with it alone. The run itself may meet them, as when a crash fails the requests that were slow.
+    pub breaks_alone: Vec<String>,
+}
+
+impl FaultControl {
+    fn bounds(&self) -> String {
+        let Self { fault, breaks, breaks_alone, .. } = self;
+        let together = Vec::from_iter(breaks.iter().filter(|it| !breaks_alone.contains(it)).map(String::as_str));
+        let (alone, together) = (breaks_alone.join(" and "), together.join(" and "));
+        match (alone.is_empty(), together.is_empty()) {
+            (true, true) => format!("`{fault}` breaks no bound by itself"),
+            (false, true) => format!("`{fault}` breaks {alone} by itself"),
+            (true, false) => format!("`{fault}` breaks {together} together with the rest"),
+            (false, false) => format!("`{fault}` breaks {alone} by itself, and {together} together with the rest"),
+        }
+    }
 }
 
 impl Controls {
@@ -60,14 +78,12 @@ impl Controls {
     }
 
     fn bounds(&self) -> String {
-        let breaks = |FaultControl { fault, breaks, .. }: &FaultControl| match breaks.is_empty() {
-            true => format!("`{fault}` breaks no bound"),
-            false => format!("`{fault}` breaks {}", breaks.join(" and ")),
+        let each = Vec::from_iter(self.faults.iter().map(FaultControl::bounds)).join("; ");
+        let runs = match self.missed_anyway.as_slice() {
+            [] => "Runs".to_owned(),
+            bounds => format!("A run without faults misses {}. Apart from that, runs", bounds.join(" and ")),
         };
-        format!(
-            "Runs with and without each fault show that {}.",
-            Vec::from_iter(self.faults.iter().map(breaks)).join("; ")
-        )
+        format!("{runs} with and without each fault show that {each}.")
     }
 
     fn counts(&self) -> String {
@@ -179,16 +195,19 @@ impl CallGraph {
             bad: bad(run),
             without_faults: bad(&healthy),
             faults: Vec::new(),
+            missed_anyway,
         };
         let mut suspects = Vec::new();
         for words in self.faults_to_try(run.events) {
             let alone = runs.with(|other| other == words)?;
             let without = runs.with(|other| other != words)?;
-            let [missed_alone, missed_without] = [&alone, &without].map(missed);
-            let mut breaks = broken.clone();
-            breaks.retain(|bound| missed_alone.contains(bound) || !missed_without.contains(bound));
-            let breaks_a_bound = !breaks.is_empty();
-            let control = FaultControl { fault: words.to_owned(), without: bad(&without), alone: bad(&alone), breaks };
+            let [mut breaks_alone, missed_without] = [&alone, &without].map(missed);
+            breaks_alone.retain(|bound| !controls.missed_anyway.contains(bound));
+            let together = broken.iter().filter(|it| !breaks_alone.contains(it) && !missed_without.contains(it));
+            let breaks: Vec<String> = breaks_alone.iter().chain(together).cloned().collect();
+            let breaks_a_bound = breaks.iter().any(|bound| broken.contains(bound));
+            let fault = words.to_owned();
+            let control = FaultControl { fault, without: bad(&without), alone: bad(&alone), breaks, breaks_alone };
             let harm = controls.harm(&control);
             let alone = alone.attached::<Self>()?.causes.clone();
             let is_major = is_counted && harm * MINOR >= controls.bad;

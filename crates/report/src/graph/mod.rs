@@ -29,6 +29,7 @@ use crate::timeline::Interval;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span, Time};
 use std::cmp::Reverse;
+use std::ops::Range;
 
 /// The place of the users among [`CallGraph::nodes`].
 pub const USERS: usize = 0;
@@ -62,10 +63,10 @@ pub struct CallGraph {
 pub struct FaultTarget {
     /// The number of the fault in its run.
     pub fault: usize,
-    /// The places of the services, in order.
+    /// The places of the services, in order. Those of a partition are the ones whose callers it has stopped.
     pub services: Vec<usize>,
-    /// How many instances of each of these it has hit.
-    pub instances: Vec<u32>,
+    /// For these and the other services that it names: the place, and how many instances it has hit.
+    pub instances: Vec<(usize, u32)>,
     /// The trouble that it is to them.
     pub health: Option<Health>,
 }
@@ -140,8 +141,20 @@ impl Call {
 impl CallGraph {
     /// Finds health and causes from the numbers. All nodes and calls have the same slices, and at least one.
     pub fn new(slice: Span, end: Time, nodes: Vec<Service>, calls: Vec<Call>, faults: Vec<(String, Interval)>) -> Self {
-        let mut graph =
-            Self { slice, end, nodes, calls, faults, causes: Vec::new(), controls: None, targets: Vec::new() };
+        Self::with_targets(slice, end, nodes, calls, faults, Vec::new())
+    }
+
+    /// The same, with the target of each fault.
+    #[doc(hidden)]
+    pub fn with_targets(
+        slice: Span,
+        end: Time,
+        nodes: Vec<Service>,
+        calls: Vec<Call>,
+        faults: Vec<(String, Interval)>,
+        targets: Vec<FaultTarget>,
+    ) -> Self {
+        let mut graph = Self { slice, end, nodes, calls, faults, causes: Vec::new(), controls: None, targets };
         health::judge(&mut graph);
         causes::find(&mut graph);
         graph
@@ -199,6 +212,13 @@ impl CallGraph {
             (is_troubled, users.errors.sum(), oldest.max(users.p99))
         };
         (0..self.slices()).max_by_key(badness).unwrap_or(0)
+    }
+
+    /// The faults that gave a service this trouble within some slices.
+    fn faults_at(&self, service: usize, health: Health, slices: Range<usize>) -> impl Iterator<Item = &FaultTarget> {
+        let (from, to) = (self.start_of(slices.start), self.start_of(slices.end));
+        let meanwhile = self.faults.iter().zip(&self.targets).filter(move |((_, it), _)| it.from < to && from < it.to);
+        meanwhile.map(|(_, it)| it).filter(move |it| it.health == Some(health) && it.services.contains(&service))
     }
 
     /// How many slices a length of time can reach across.

@@ -1,23 +1,25 @@
 //! Troubles that happened at the same time.
 //!
 //! A slice has only one health, so a crash hides a partition, and a partition hides a breaker. These troubles are counted directly, so
-//! their whole length can be read from the numbers.
+//! their times are read from the numbers of the run itself, whichever run or fault has suggested them.
 
-use super::causes::{GAP, stretches};
-use super::{Health, Numbers, Phase};
+use super::causes::GAP;
+use super::{CallGraph, Cause, Health, Numbers, Phase};
 use faultlab_core::engine::ordered::Sorting;
+use std::ops::Range;
 
-/// Gives the phases of a service what other troubles have hidden of them.
-pub(super) fn complete(slices: &[Numbers], phases: &mut Vec<Phase>) {
-    let silences = [
-        phase(slices, Health::Paused, |numbers| numbers.paused > 0),
-        phase(slices, Health::CutOff, |numbers| numbers.cut > 0),
-        phase(slices, Health::Stalled, |numbers| numbers.is_stalled),
-    ];
-    for whole in silences.into_iter().flatten() {
-        phases.retain(|part| part.health != whole.health);
-        phases.push(whole);
-    }
+/// The troubles in which a service does not answer, unless its instances are down.
+const SILENCES: [Health; 3] = [Health::Paused, Health::CutOff, Health::Stalled];
+/// An absence with more stretches than this is told as one that came and went.
+const MOST_STRETCHES: usize = 4;
+
+/// Gives a cause what other troubles have hidden of it.
+pub(super) fn complete(graph: &CallGraph, cause: &mut Cause) {
+    let slices = &graph.nodes[cause.service].slices;
+    cause.phases.retain(|phase| !phase.health.is_silent());
+    cause.phases.extend(SILENCES.into_iter().flat_map(|health| absences(graph, cause.service, health)));
+    set_times(graph, cause);
+    let phases = &mut cause.phases;
     // Callers hold back some requests in most outages. That is told if it was a trouble of its own, or ended most calls of a silence.
     if phases.iter().all(|phase| phase.health != Health::HeldBack) {
         phases.extend(phases.iter().find_map(|phase| held_back_in(slices, phase)));
@@ -31,14 +33,23 @@ pub(super) fn complete(slices: &[Numbers], phases: &mut Vec<Phase>) {
             held.end = later + 1;
         }
     }
-    phases.order_by_key(|phase| phase.slices.start);
+    phases.order_by_key(order);
 }
 
-/// Replaces the stall of a control run by that of these slices, if they have one. A restart ends it, however little harm that does.
-pub(super) fn keep_own_stall(slices: &[Numbers], phases: &mut Vec<Phase>) {
-    if let Some(place) = phases.iter().position(|phase| phase.health == Health::Stalled) {
-        phases.splice(place..=place, phase(slices, Health::Stalled, |numbers| numbers.is_stalled));
+/// Gives each absence of a cause the times that it had in this run. Another fault may have ended it early, as a crash ends a pause.
+pub(super) fn set_times(graph: &CallGraph, cause: &mut Cause) {
+    for health in [Health::Down].into_iter().chain(SILENCES) {
+        if cause.phases.iter().any(|phase| phase.health == health) {
+            cause.phases.retain(|phase| phase.health != health);
+            cause.phases.extend(absences(graph, cause.service, health));
+        }
     }
+    cause.phases.order_by_key(order);
+}
+
+/// An absence comes before what begins with it, and follows from it.
+fn order(phase: &Phase) -> (usize, bool) {
+    (phase.slices.start, !phase.health.is_absence())
 }
 
 /// The first slice of a silence in which callers held calls back, if they did so with most.
@@ -49,11 +60,53 @@ fn held_back_in(slices: &[Numbers], silence: &Phase) -> Option<Phase> {
     (silence.health.is_silent() && numbers.held_back > numbers.requests).then_some(phase)
 }
 
-/// All slices that have the sign of a trouble, as one phase.
-fn phase(slices: &[Numbers], health: Health, has_sign: fn(&Numbers) -> bool) -> Option<Phase> {
-    let each: Vec<Health> = slices.iter().map(|it| if has_sign(it) { health } else { Health::Healthy }).collect();
-    let stretches = stretches(&each);
-    let slices = stretches.first()?.1.start..stretches.last()?.1.end;
-    let troubled: usize = stretches.iter().map(|(_, stretch)| stretch.len()).sum();
-    Some(Phase { health, is_intermittent: troubled * 4 < slices.len() * 3, slices })
+/// The stretches in which a service had this kind of absence. A new one begins where its extent changes.
+fn absences(graph: &CallGraph, service: usize, health: Health) -> Vec<Phase> {
+    // A silence of the network shows only while callers send, so a short gap in it is a matter of chance.
+    let gap = if matches!(health, Health::Down | Health::Paused) { 0 } else { GAP };
+    let extents: Vec<_> = (0..graph.slices()).map(|slice| extent(graph, service, health, slice)).collect();
+    let mut stretches: Vec<Range<usize>> = Vec::new();
+    let mut end = 0;
+    for same in extents.chunk_by(|one, next| one == next) {
+        let slices = end..end + same.len();
+        end = slices.end;
+        let goes_on = |last: &Range<usize>| {
+            // A single slice may count both an instance that returns and one that leaves.
+            let is_change = slices.start == last.end && (last.len() == 1 || slices.len() == 1);
+            is_change || slices.start <= last.end + gap && extents[last.end - 1] == same[0]
+        };
+        match stretches.last_mut() {
+            _ if same[0] == Extent::Instances(0) => {}
+            Some(last) if goes_on(last) => last.end = end,
+            _ => stretches.push(slices),
+        }
+    }
+    if stretches.len() <= MOST_STRETCHES {
+        return stretches.into_iter().map(|slices| Phase { health, slices, is_intermittent: false }).collect();
+    }
+    let slices = stretches[0].start..stretches[stretches.len() - 1].end;
+    let is_intermittent = stretches.iter().map(Range::len).sum::<usize>() < slices.len();
+    vec![Phase { health, slices, is_intermittent }]
+}
+
+/// How much of a service an absence concerns in a slice.
+#[derive(PartialEq)]
+enum Extent {
+    /// One stands for any number where the numbers do not tell.
+    Instances(u32),
+    /// What the faults with these numbers cut off.
+    Partitions(Vec<usize>),
+}
+
+fn extent(graph: &CallGraph, service: usize, health: Health, slice: usize) -> Extent {
+    let node = &graph.nodes[service];
+    let numbers = &node.slices[slice];
+    let partitions = Vec::from_iter(graph.faults_at(service, Health::CutOff, slice..slice + 1).map(|it| it.fault));
+    Extent::Instances(match health {
+        Health::Down => numbers.down.max((node.health[slice] == Health::Down).into()),
+        Health::Paused => numbers.paused,
+        Health::Stalled => numbers.is_stalled.into(),
+        _ if partitions.is_empty() => (numbers.cut > 0).into(),
+        _ => return Extent::Partitions(partitions),
+    })
 }

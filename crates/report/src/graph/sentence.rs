@@ -47,10 +47,17 @@ fn aftermath(graph: &CallGraph, cause: &Cause, rank: usize) -> Option<String> {
     let start = cause.phases.iter().map(|phase| phase.slices.start).min()?;
     let end = cause.phases.iter().map(|phase| phase.slices.end).max()?;
     let culprit = &graph.nodes[cause.service];
+    // Its callers' breakers also open for the trouble of a service that it calls.
+    let has_trouble = |node: usize| graph.nodes[node].health[start..].iter().any(|health| health.is_trouble());
+    if rank > 0 && awaited(graph, cause.service).into_iter().any(has_trouble) {
+        return None;
+    }
     let could_serve = |slice: &usize| {
         let (health, numbers) = (culprit.health[*slice], &culprit.slices[*slice]);
         let is_partly_away = matches!(health, Health::Down | Health::Paused) && numbers.instances > 0;
-        !health.is_trouble() || is_partly_away && !is_saturated(numbers)
+        // A partition does not show in a slice in which a breaker has held all calls back.
+        let is_cut = cause.phases.iter().any(|it| it.health == Health::CutOff && it.slices.contains(slice));
+        !is_cut && (!health.is_trouble() || is_partly_away && !is_saturated(numbers))
     };
     let held_back = |node: &Service| {
         let meanwhile: u64 = (start..end).filter(could_serve).map(|slice| node.slices[slice].held_back).sum();
@@ -160,18 +167,12 @@ fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option
     if !matches!(phase.health, Health::Slow | Health::Failing | Health::CutOff) {
         return None;
     }
-    let (from, to) = (graph.start_of(phase.slices.start), graph.start_of(phase.slices.end));
+    let mut faults = graph.faults_at(service, phase.health, phase.slices.clone());
+    let target = faults.next().filter(|_| faults.next().is_none())?;
     // A partition around some instances of a caller cuts this service off from those alone.
     let is_caller = |other: usize| graph.calls.iter().any(|call| (call.from, call.to) == (other, service));
     let is_involved = |other: usize| other == service || phase.health == Health::CutOff && is_caller(other);
-    let mut faults = graph.faults.iter().zip(&graph.targets).filter(|((_, during), target)| {
-        target.health == Some(phase.health)
-            && target.services.iter().any(|other| is_involved(*other))
-            && during.from < to
-            && from < during.to
-    });
-    let (_, target) = faults.next().filter(|_| faults.next().is_none())?;
-    let part = |(&other, &hit): (&usize, &u32)| {
+    let part = |&(other, hit): &(usize, u32)| {
         let node = &graph.nodes[other];
         let all = node.slices[phase.slices.clone()].iter().map(|slice| slice.instances).max()?;
         (is_involved(other) && hit < all).then(|| match other == service {
@@ -179,7 +180,7 @@ fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option
             false => format!("only from {hit} of the {all} instances of {}", node.name),
         })
     };
-    target.services.iter().zip(&target.instances).filter_map(part).reduce(|all, next| format!("{all}, {next}"))
+    target.instances.iter().filter_map(part).reduce(|all, next| format!("{all}, {next}"))
 }
 
 /// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.
@@ -206,7 +207,7 @@ fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], 
     let (out, all) = (out(middle), middle.down + middle.paused + middle.instances);
     let most = graph.nodes[service].slices.iter().map(|slice| slice.instances).max().unwrap_or(0);
     let all = if slices.len() > 2 { all } else { all.min(most) };
-    if matches!(health, Health::Down | Health::Paused) && out > 0 && all > out {
+    if matches!(health, Health::Down | Health::Paused) && out > 0 && all > 1 {
         notes.push(format!("{out} of {all} instances"));
     }
     if health == Health::Down && middle.instances > 0 {

@@ -1,56 +1,92 @@
 //! The faults of a run, as its call graph has them.
 
 use crate::message::Msg;
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
-use faultlab_report::graph::{FaultTarget, Health, USERS};
+use faultlab_report::graph::{Call, FaultTarget, Health, Numbers, Service, USERS};
 use faultlab_report::timeline::Interval;
 use std::collections::BTreeSet;
 
-/// The faults that began, each in a few words.
-pub(super) fn in_words(world: &World<Msg>, began: &[Option<Time>]) -> Vec<(String, Interval)> {
-    let mut faults = Vec::new();
-    for (place, (fault, began)) in world.faults().iter().zip(began).enumerate() {
-        let Some(from) = *began else { continue };
-        // Of a partition, the smaller side says more.
-        let group = world.fault_targets(place).iter().min_by_key(|group| group.len());
-        let servers = group.into_iter().flatten().map(|node| world.info(*node)).filter(|info| !info.client);
-        let mut whom: Vec<&str> = servers.map(|info| info.name.as_str()).collect();
-        let services = names::short(whom.iter().copied());
-        let is_of_these = |node: &NodeId| {
-            let name = world.info(*node).name.as_str();
-            services.contains(&name) || names::family(name).is_some_and(|family| services.contains(&family))
-        };
-        // Instances are named only if they are few, and not all of their services.
-        if whom.len() > 3 || world.ids().filter(is_of_these).count() == whom.len() {
-            whom = services;
-        }
-        whom.insert(0, fault.action.word());
-        let to = fault.lasts.map_or(world.now(), |lasts| (from + lasts).min(world.now()));
-        faults.push((whom.join(" "), Interval { from, to }));
-    }
-    faults
+/// Behind a service that is cut off, a partition meets only the few requests that were under way. Less than one of so many do not count.
+const FEW: u64 = 20;
+
+/// A run that is over, with its numbers.
+pub(super) struct Run<'a> {
+    pub(super) world: &'a World<Msg>,
+    pub(super) service_of: &'a [Option<usize>],
+    pub(super) services: &'a [Service],
+    pub(super) calls: &'a [Call],
+    pub(super) slice: Span,
 }
 
-/// The services that the same faults were aimed at.
-pub(super) fn targets(world: &World<Msg>, began: &[Option<Time>], service_of: &[Option<usize>]) -> Vec<FaultTarget> {
-    let services_of =
-        |group: &Vec<NodeId>| -> BTreeSet<usize> { group.iter().filter_map(|node| service_of[node.index()]).collect() };
-    let target = |fault: usize| {
-        // One side of a partition or a link is often all the rest.
-        let sides = || world.fault_targets(fault).iter().map(services_of);
-        let fewest = sides().map(|side| side.len()).min();
-        let all: BTreeSet<usize> = sides().filter(|side| Some(side.len()) == fewest).flatten().collect();
-        let services: Vec<usize> = all.into_iter().filter(|service| *service != USERS).collect();
-        let instances_of = |service: &usize| {
-            let count = |side: &Vec<NodeId>| side.iter().filter(|it| service_of[it.index()] == Some(*service)).count();
-            world.fault_targets(fault).iter().map(count).filter(|count| *count > 0).min().unwrap_or(0) as u32
+impl Run<'_> {
+    /// The faults that began, each in a few words and with its time, and their targets.
+    pub(super) fn faults(&self, began: &[Option<Time>]) -> (Vec<(String, Interval)>, Vec<FaultTarget>) {
+        let describe = |(fault, began): (usize, &Option<Time>)| {
+            let (from, end) = ((*began)?, self.world.now());
+            let to = self.world.faults()[fault].lasts.map_or(end, |lasts| (from + lasts).min(end));
+            let during = Interval { from, to };
+            Some(((in_words(self.world, fault), during), self.target(fault, during)))
         };
-        let instances = services.iter().map(instances_of).collect();
-        FaultTarget { fault, services, instances, health: trouble(&world.faults()[fault].action) }
+        began.iter().enumerate().filter_map(describe).unzip()
+    }
+
+    fn target(&self, fault: usize, during: Interval) -> FaultTarget {
+        let services_of = |side: &Vec<NodeId>| side.iter().filter_map(|node| self.service_of[node.index()]).collect();
+        let groups = self.world.fault_targets(fault);
+        let sides: Vec<BTreeSet<usize>> = groups.iter().map(services_of).collect();
+        let health = trouble(&self.world.faults()[fault].action);
+        let services = match health {
+            Some(Health::CutOff) => self.cut_off(&sides, during),
+            // One side of a link is often all the rest.
+            _ => {
+                let fewest = sides.iter().map(BTreeSet::len).min();
+                sides.iter().filter(|side| Some(side.len()) == fewest).flatten().copied().collect()
+            }
+        };
+        let hit = |service: usize| {
+            let count =
+                |side: &Vec<NodeId>| side.iter().filter(|it| self.service_of[it.index()] == Some(service)).count();
+            Some((service, groups.iter().map(count).filter(|count| *count > 0).min()? as u32))
+        };
+        let instances = (USERS + 1..self.services.len()).filter_map(hit).collect();
+        FaultTarget { fault, services: services.into_iter().filter(|it| *it != USERS).collect(), instances, health }
+    }
+
+    /// The services whose requests have met a partition with these sides.
+    fn cut_off(&self, sides: &[BTreeSet<usize>], during: Interval) -> BTreeSet<usize> {
+        let is_parted = |call: &&Call| {
+            let sides_with = |service| (0..sides.len()).filter(move |side| sides[*side].contains(&service));
+            sides_with(call.from).any(|one| sides_with(call.to).any(|other| one != other))
+        };
+        let slice = self.slice.as_nanos();
+        let slices = (during.from.as_nanos() / slice) as usize..during.to.as_nanos().div_ceil(slice) as usize;
+        let met =
+            |service: &usize| self.services[*service].slices.get(slices.clone()).map_or(0, |it| Numbers::over(it).cut);
+        let mut called: BTreeSet<usize> = self.calls.iter().filter(is_parted).map(|call| call.to).collect();
+        let most = called.iter().map(met).max().unwrap_or(0);
+        called.retain(|service| met(service) * FEW >= most.max(1));
+        called
+    }
+}
+
+fn in_words(world: &World<Msg>, fault: usize) -> String {
+    // Of a partition, the smaller side says more.
+    let group = world.fault_targets(fault).iter().min_by_key(|group| group.len());
+    let servers = group.into_iter().flatten().map(|node| world.info(*node)).filter(|info| !info.client);
+    let mut whom: Vec<&str> = servers.map(|info| info.name.as_str()).collect();
+    let services = names::short(whom.iter().copied());
+    let is_of_these = |node: &NodeId| {
+        let name = world.info(*node).name.as_str();
+        services.contains(&name) || names::family(name).is_some_and(|family| services.contains(&family))
     };
-    (0..began.len()).filter(|fault| began[*fault].is_some()).map(target).collect()
+    // Instances are named only if they are few, and not all of their services.
+    if whom.len() > 3 || world.ids().filter(is_of_these).count() == whom.len() {
+        whom = services;
+    }
+    whom.insert(0, world.faults()[fault].action.word());
+    whom.join(" ")
 }
 
 fn trouble(action: &Action) -> Option<Health> {

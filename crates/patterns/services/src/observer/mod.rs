@@ -286,10 +286,10 @@ impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
             service
         };
         let Self { slice, services, calls, faults_began, service_of, .. } = *self;
-        let services = services.into_iter().map(whole).collect();
-        let mut graph = CallGraph::new(slice, world.now(), services, calls, faults::in_words(world, &faults_began));
-        graph.targets = faults::targets(world, &faults_began, &service_of);
-        graph
+        let services: Vec<Service> = services.into_iter().map(whole).collect();
+        let run = faults::Run { world, service_of: &service_of, services: &services, calls: &calls, slice };
+        let (faults, targets) = run.faults(&faults_began);
+        CallGraph::with_targets(slice, world.now(), services, calls, faults, targets)
     }
 }
 
