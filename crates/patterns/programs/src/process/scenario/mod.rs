@@ -281,7 +281,8 @@ impl AnyScenario for Scenario {
     /// A run that is cut off leaves a part of a tape, so it gets a tape of its own. A whole one is kept for later runs.
     fn run_until(&self, seed: u64, cutoff: Cutoff) -> RunReport {
         let copy = self.reseeded(seed);
-        let report = copy.inner.run_until(seed, cutoff);
+        // The number of a plan is not the seed of its run.
+        let report = RunReport { seed, ..copy.inner.run_until(copy.inner.seed(), cutoff) };
         if report.end == End::Finished && seed == self.seed() && !self.has_numbered_plans() {
             self.tape.adopt(&copy.tape);
         }

@@ -111,7 +111,7 @@ fn length(drawn: Span, longest: Span, timeouts: &BTreeSet<Span>, rng: &mut Strea
     }
 }
 
-/// Up to 64 ms, and as often below 8 ms as above.
+/// Up to 64 ms, and mostly below 8 ms.
 fn brief(rng: &mut Stream) -> Span {
     let most = 1_000 << rng.below(7);
     Span::from_micros(rng.below(most))
