@@ -6,7 +6,7 @@
 
 use super::HELD;
 use super::bugs::Bug;
-use super::calls::{Calls, Need};
+use super::calls::{Calls, Cancelled, Need};
 use super::context::{Aside, Spent};
 use super::events::NodeEvent;
 use super::fixed::Fixed;
@@ -136,6 +136,7 @@ impl Actor<Msg> for Activator {
             Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent.0, ctx),
             Msg::Endpoints { service, usable } => self.list(service, &usable, ctx),
             Msg::Cancel { attempt } => {
+                let (attempt, _) = Cancelled::read(attempt);
                 let is = |request: &Request| request.from == from && request.attempt == attempt;
                 if let Some(place) = self.waiting.iter().position(is)
                     && let Some(request) = self.waiting.remove(place)

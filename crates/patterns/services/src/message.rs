@@ -128,6 +128,10 @@ impl fmt::Debug for Asked {
 /// Added to the `service` of [`Msg::Endpoints`], this names the list of the replicas of a database.
 pub(crate) const REPLICAS: u32 = 1 << 31;
 
+/// Added to the `place` of the attempt in [`Msg::Cancel`], this says that no time has run out. Only a service with calls of its own is
+/// told so, which then does not hold their cancellation against those whom it calls.
+pub(crate) const NEEDLESS: u32 = 1 << 31;
+
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Msg {

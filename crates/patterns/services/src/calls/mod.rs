@@ -15,7 +15,7 @@ use super::client::Client;
 use super::context::{Aside, Nth, Served, SpanContext, Spent};
 use super::events::{Mishap, NodeEvent};
 use super::instance::Instance;
-use super::message::{Asked, Attempt, Failure, Msg, Status, Timer};
+use super::message::{Asked, Attempt, Failure, Msg, NEEDLESS, Status, Timer};
 use super::slab::{Slab, SlabKey};
 use super::{CALLS, CLOSED_IDLE, HEDGES, HELD_BACK, RETRIES};
 use faultlab_core::actor::{Context, Counter, Node};
@@ -92,8 +92,16 @@ struct Open {
 pub(crate) enum Cancelled {
     /// The time ran out, here or further up.
     TooLate,
-    /// A hedge has won, or another call for the same request has failed.
+    /// A hedge has won, another call for the same request has failed, or a caller has crashed; here or further up.
     Needless,
+}
+
+impl Cancelled {
+    /// Reads the attempt of a [`Msg::Cancel`].
+    pub(crate) fn read(attempt: Attempt) -> (Attempt, Self) {
+        let why = if attempt.place & NEEDLESS == 0 { Self::TooLate } else { Self::Needless };
+        (Attempt { place: attempt.place & !NEEDLESS, ..attempt }, why)
+    }
 }
 
 /// All calls of a node.
@@ -436,7 +444,8 @@ impl<T: Copy> Calls<T> {
         if call.open > 0 && route.plan.cancel {
             for (attempt, open) in self.attempts.iter_mut().filter(|(_, open)| open.call == id) {
                 open.cancelled = Some(why);
-                ctx.send(route.plan.to[open.instance as usize], Msg::Cancel { attempt });
+                let (to, cancellation) = route.plan.cancellation(open.instance, attempt, why);
+                ctx.send(to, cancellation);
             }
         }
         call.what_for
@@ -507,7 +516,7 @@ impl<T: Copy> Calls<T> {
     pub(crate) fn cancellations(&self) -> impl Iterator<Item = (NodeId, Msg)> {
         self.attempts.iter().filter_map(|(attempt, open)| {
             let plan = &self.routes[open.route as usize].plan;
-            plan.cancel.then(|| (plan.to[open.instance as usize], Msg::Cancel { attempt }))
+            plan.cancel.then(|| plan.cancellation(open.instance, attempt, Cancelled::Needless))
         })
     }
 

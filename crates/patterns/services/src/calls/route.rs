@@ -5,10 +5,10 @@ use super::super::config;
 use super::super::context::Target;
 use super::super::fixed::Fixed;
 use super::super::limiter::Limiter;
-use super::super::message::{Attempt, Failure};
+use super::super::message::{Attempt, Failure, Msg, NEEDLESS};
 use super::super::slab::SlabKey;
 use super::pool::Reused;
-use super::{Broken, Choice, Pool, SlowStart, Split};
+use super::{Broken, Cancelled, Choice, Pool, SlowStart, Split};
 use faultlab_core::actor::Choices;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_policy::calling::{
@@ -55,6 +55,8 @@ pub struct Plan {
     pub deadline: bool,
     /// Whether it says so when it no longer needs an answer.
     pub cancel: bool,
+    /// Whether the service has calls of its own, to which it passes a cancellation on.
+    pub(crate) has_calls: bool,
     /// How many retries it makes at most.
     pub budget: Option<config::calls::Budget>,
     /// When it stops asking.
@@ -66,6 +68,12 @@ pub struct Plan {
 impl Plan {
     pub(super) fn has(&self, bug: Bug) -> bool {
         self.bug == Some(bug)
+    }
+
+    /// The message that cancels an attempt at an instance, and where it goes.
+    pub(super) fn cancellation(&self, instance: u32, attempt: Attempt, why: Cancelled) -> (NodeId, Msg) {
+        let mark = if self.has_calls && why == Cancelled::Needless { NEEDLESS } else { 0 };
+        (self.to[instance as usize], Msg::Cancel { attempt: Attempt { place: attempt.place | mark, ..attempt } })
     }
 }
 

@@ -1,6 +1,7 @@
 //! How a request gets to a worker, and how it is taken back.
 
 use super::{Instance, Job};
+use crate::calls::Cancelled;
 use crate::events::{Mishap, NodeEvent};
 use crate::message::{Asked, Attempt, Failure, Msg, Status, Timer};
 use crate::{CANCELLED, OUT_OF_SERVICE, PROXIED, READ_ONLY, REFUSED};
@@ -99,6 +100,7 @@ impl Instance {
         if self.options.ignores_cancel {
             return;
         }
+        let (attempt, why) = Cancelled::read(attempt);
         let is = |job: &Job| job.from == from && job.attempt == attempt;
         let delayed = self.delayed.iter().position(|(_, job)| is(job)).and_then(|place| self.delayed.remove(place));
         if let Some(job) = delayed.map(|(_, job)| job).or_else(|| self.queue.remove(is)) {
@@ -109,6 +111,9 @@ impl Instance {
         if let Some(id) = found {
             ctx.count(CANCELLED, 1);
             self.interrupt(id, ctx);
+            if why == Cancelled::Needless {
+                self.calls.abandon_as(why, |purpose| purpose.job == id, ctx);
+            }
             self.answer(id, status, ctx);
         }
     }

@@ -37,8 +37,9 @@ impl Run<'_> {
         let groups = self.world.fault_targets(fault);
         let sides: Vec<BTreeSet<usize>> = groups.iter().map(services_of).collect();
         let health = trouble(&self.world.faults()[fault].action);
+        let calls = if health == Some(Health::CutOff) { self.parted(&sides) } else { Vec::new() };
         let services = match health {
-            Some(Health::CutOff) => self.cut_off(&sides, during),
+            Some(Health::CutOff) => self.cut_off(&calls, during),
             // One side of a link is often all the rest.
             _ => {
                 let fewest = sides.iter().map(BTreeSet::len).min();
@@ -51,20 +52,30 @@ impl Run<'_> {
             Some((service, groups.iter().map(count).filter(|count| *count > 0).min()? as u32))
         };
         let instances = (USERS + 1..self.services.len()).filter_map(hit).collect();
-        FaultTarget { fault, services: services.into_iter().filter(|it| *it != USERS).collect(), instances, health }
+        FaultTarget {
+            fault,
+            services: services.into_iter().filter(|it| *it != USERS).collect(),
+            instances,
+            calls,
+            health,
+        }
     }
 
-    /// The services whose requests have met a partition with these sides.
-    fn cut_off(&self, sides: &[BTreeSet<usize>], during: Interval) -> BTreeSet<usize> {
-        let is_parted = |call: &&Call| {
-            let sides_with = |service| (0..sides.len()).filter(move |side| sides[*side].contains(&service));
-            sides_with(call.from).any(|one| sides_with(call.to).any(|other| one != other))
-        };
+    /// The calls between the sides of a partition.
+    fn parted(&self, sides: &[BTreeSet<usize>]) -> Vec<(usize, usize)> {
+        let sides_with = |service| (0..sides.len()).filter(move |side| sides[*side].contains(&service));
+        let is_parted =
+            |(from, to): &(usize, usize)| sides_with(*from).any(|one| sides_with(*to).any(|other| one != other));
+        self.calls.iter().map(|call| (call.from, call.to)).filter(is_parted).collect()
+    }
+
+    /// The services whose requests have met the partition of these calls.
+    fn cut_off(&self, calls: &[(usize, usize)], during: Interval) -> BTreeSet<usize> {
         let slice = self.slice.as_nanos();
         let slices = (during.from.as_nanos() / slice) as usize..during.to.as_nanos().div_ceil(slice) as usize;
         let met =
             |service: &usize| self.services[*service].slices.get(slices.clone()).map_or(0, |it| Numbers::over(it).cut);
-        let mut called: BTreeSet<usize> = self.calls.iter().filter(is_parted).map(|call| call.to).collect();
+        let mut called: BTreeSet<usize> = calls.iter().map(|(_, to)| *to).collect();
         let most = called.iter().map(met).max().unwrap_or(0);
         called.retain(|service| met(service) * FEW >= most.max(1));
         called

@@ -215,7 +215,10 @@ impl Observer {
                     numbers.requests += 1;
                     numbers.retries += retries;
                 }
-                NodeEvent::Ended { route, instance, attempt, status } if !calls.needless.contains(&attempt) => {
+                NodeEvent::Ended { route, attempt, .. } if calls.needless.contains(&attempt) => {
+                    self.services[callee(route)].now.needless += 1
+                }
+                NodeEvent::Ended { route, instance, attempt, status } => {
                     let failure = if status == Status::Ok { None } else { failures.next() };
                     let open = *entry(&mut caller.attempts, attempt.place);
                     let call = entry(&mut caller.calls, open.call);

@@ -162,6 +162,7 @@ impl<'t, 'c> Ways<'t, 'c> {
             breaker: settings.breaker.as_ref().map(|breaker| breaker.0),
             deadline: settings.deadline.unwrap_or(false),
             cancel: settings.cancel.unwrap_or(false),
+            has_calls: table.all_calls().next().is_some(),
             bug: self.topology.config.bug,
         };
         let balancer = Balancer::new(balancing.choose().unwrap_or(Choose::First), places);
