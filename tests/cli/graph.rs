@@ -488,3 +488,56 @@ fn a_harmless_fault_does_not_inherit_the_failures_of_its_service() {
     let text = found["causes"].to_string();
     assert!(text.contains("db was cut off") && !text.contains("instances), so requests failed"), "{text}");
 }
+
+/// `api` calls both at once, and cancels its call to `search` when `user` fails. `search` then cancels its own.
+const FAN_OUT: &str = "title = 'T'\npattern = 'services'\nduration = '30s'\n\
+    workload = { ask = { api = 9, web = 1 }, pace.rate = '100/s', call.profile = 'grpc-go' }\nconfig.calls.profile = 'go-zero'\n\
+    config.services = { api = { calls = [['user', 'search']], workers = 99 }, web.calls = ['search'], user = { time = '2ms', workers = 9 }, \
+        search = { time = '1ms', calls = ['index'], workers = 99 }, index = { time = '30ms', workers = 99 } }\n";
+
+#[test]
+fn a_cancellation_that_is_passed_on_is_no_timeout() {
+    let found = summary(&format!("{FAN_OUT}fault = [{{ at = '5s', for = '20s', errors.who = 'user' }}]"));
+    assert!(found["counters"]["cancelled"].as_u64().unwrap() > 100, "{}", found["counters"]);
+    let index = found["services"].as_array().unwrap().iter().find(|it| it["name"] == "index").unwrap();
+    assert!(index["errors"]["timeout"] == 0 && index["held_back"] == 0, "{index}");
+    assert_eq!(found["causes"].as_array().unwrap().len(), 1, "{}", found["causes"]);
+}
+
+#[test]
+fn a_queue_elsewhere_does_not_give_an_effect_to_a_fault_that_no_request_meets() {
+    let found = causes(
+        "title = 'T'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '50/s'\nconfig.calls.timeout = '200ms'\n\
+        config.services = { api = { calls = ['auth', 'db', 'jobs'], blocking = false }, auth = {}, db = {}, mail = {} }\n\
+        config.queues.jobs.consumer = 'mail'\n\
+        fault = [{ at = '4s', for = '10s', errors.who = 'auth' }, { at = '6s', for = '6s', pause = 'db' }]",
+    );
+    assert_eq!(found, ["auth, failing, failed", "db, paused, none"]);
+}
+
+#[test]
+fn a_cause_names_the_only_caller_that_is_cut_off() {
+    let more = "config.services = { api = { calls = ['feed', 'db'], blocking = false }, feed.calls = ['db'], db = {} }\n\
+        config.calls.timeout = '200ms'\nworkload.pace.rate = '20/s'";
+    let text = cause("12s", &format!("{more}\n{}", fault("partition = [['feed'], ['db']]")));
+    assert!(text.contains("(only from feed)"), "{text}");
+}
+
+#[test]
+fn many_outages_are_told_with_their_most_instances() {
+    let crashes = (0..4).map(|it| format!("{{ at = '{}s', for = '2s', crash = 'db-2' }}, ", 6 + 5 * it));
+    let more = format!(
+        "config.services.db = {{ instances = 3, startup = '0s' }}\nworkload.pace.rate = '20/s'\nfault = [{}{{ at = '2s', crash = 'db-1' }}]",
+        String::from_iter(crashes)
+    );
+    let text = cause("30s", &more);
+    assert!(text.contains("from 2 s to the end (up to 2 of 3 instances"), "{text}");
+}
+
+#[test]
+fn an_average_does_not_hide_a_short_outage() {
+    let more = "config.services.db = {}\nworkload.pace.rate = '100/s'\n\
+        fault = [{ at = '2s', for = '26s', errors = { who = 'db', share = '10%' } }, { at = '10s', for = '2s', errors.who = 'db' }]";
+    let text = cause("30s", more);
+    assert!(text.contains("% between 10 s and 12 s, else "), "{text}");
+}

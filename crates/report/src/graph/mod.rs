@@ -18,6 +18,7 @@ mod paths;
 mod sentence;
 mod signs;
 mod summary;
+mod variation;
 
 pub use causes::{Cause, Effect, Phase};
 pub use controls::{Controls, FaultControl};
@@ -67,6 +68,8 @@ pub struct FaultTarget {
     pub services: Vec<usize>,
     /// For these and the other services that it names: the place, and how many instances it has hit.
     pub instances: Vec<(usize, u32)>,
+    /// The calls that it parts, if it is a partition: each with the places of its caller and of its service.
+    pub calls: Vec<(usize, usize)>,
     /// The trouble that it is to them.
     pub health: Option<Health>,
 }

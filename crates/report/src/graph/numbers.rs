@@ -66,6 +66,8 @@ pub struct Numbers {
     pub ok: u64,
     /// Requests that failed.
     pub errors: Errors,
+    /// Requests that their callers cancelled as needless. They have neither succeeded nor failed.
+    pub needless: u64,
     /// Errors of its own, which no failed call explains.
     pub own_errors: u64,
     /// Timeouts while the request or its answer was in the network, or lost there.
@@ -141,6 +143,7 @@ impl Numbers {
             all.errors.timeout += slice.errors.timeout;
             all.errors.overloaded += slice.errors.overloaded;
             all.errors.error += slice.errors.error;
+            all.needless += slice.needless;
             all.own_errors += slice.own_errors;
             all.lost += slice.lost;
             all.out_of_time += slice.out_of_time;

@@ -11,7 +11,7 @@ use std::ops::Range;
 /// The troubles in which a service does not answer, unless its instances are down.
 const SILENCES: [Health; 3] = [Health::Paused, Health::CutOff, Health::Stalled];
 /// An absence with more stretches than this is told as one that came and went.
-const MOST_STRETCHES: usize = 4;
+const MOST_STRETCHES: usize = 6;
 
 /// Gives a cause what other troubles have hidden of it.
 pub(super) fn complete(graph: &CallGraph, cause: &mut Cause) {

@@ -3,7 +3,9 @@
 use super::health::{
     awaited, is_rest_saturated, is_saturated, is_steadily_slow, lacks_connections, mostly, mostly_rejects,
 };
+use super::numbers::lower_quartile;
 use super::signs::is_unmet;
+use super::variation::{self, Part, Peak};
 use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service, USERS, background, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
@@ -12,6 +14,9 @@ use std::ops::Range;
 
 /// A slice of this length can hide a trouble, or make it look much longer.
 const COARSE: Span = Span::from_secs(5);
+
+/// Fewer failures than this are a detail beside many slow requests.
+const FEW: u64 = 10;
 
 /// As in "db was saturated from 20 s to 35 s (queue up to 900), so requests failed along users → shop → db."
 ///
@@ -23,7 +28,13 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, rank: usize, is_doubtful: boo
     let path = names.join(" → ");
     let began = cause.phases.iter().map(|phase| phase.slices.start).min().unwrap_or(0);
     let is_unexplained = graph.users().slices[began..].iter().any(|slice| slice.errors.sum() > 0);
+    let is_mostly_late =
+        graph.controls.as_ref().is_some_and(|it| it.late_after_ns.is_some() && it.bad > it.without_faults);
+    let failed = graph.users().total.errors.sum();
     let effect = match cause.effect {
+        Effect::Failed if rank == 0 && is_mostly_late && (1..FEW).contains(&failed) => {
+            format!("so requests took longer along {path}, and {failed} failed")
+        }
         Effect::Failed if rank > 0 && is_doubtful => format!("which may have added to the failures along {path}"),
         Effect::Failed => format!("so requests failed along {path}"),
         Effect::Slowed => format!("so requests took longer along {path}"),
@@ -152,6 +163,7 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
+    notes.extend(peak(graph, &graph.nodes[service], phase));
     if phase.health == Health::HeldBack {
         notes.push(why_held_back(graph, &graph.nodes[service], phase.slices.clone()));
     }
@@ -170,17 +182,25 @@ fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option
     let mut faults = graph.faults_at(service, phase.health, phase.slices.clone());
     let target = faults.next().filter(|_| faults.next().is_none())?;
     // A partition around some instances of a caller cuts this service off from those alone.
-    let is_caller = |other: usize| graph.calls.iter().any(|call| (call.from, call.to) == (other, service));
-    let is_involved = |other: usize| other == service || phase.health == Health::CutOff && is_caller(other);
+    let is_involved = |other: usize| other == service || target.calls.contains(&(other, service));
     let part = |&(other, hit): &(usize, u32)| {
         let node = &graph.nodes[other];
-        let all = node.slices[phase.slices.clone()].iter().map(|slice| slice.instances).max()?;
+        let slices = &node.slices[phase.slices.clone()];
+        let all = slices.iter().map(|slice| slice.instances).max()?.max(instances(node, slices));
         (is_involved(other) && hit < all).then(|| match other == service {
             true => format!("{hit} of {all} instances"),
             false => format!("only from {hit} of the {all} instances of {}", node.name),
         })
     };
-    target.instances.iter().filter_map(part).reduce(|all, next| format!("{all}, {next}"))
+    let mut parts: Vec<String> = target.instances.iter().filter_map(part).collect();
+    let callers = graph.calls.iter().filter(|call| call.to == service).map(|call| call.from);
+    let (cut, spared): (Vec<usize>, Vec<usize>) = callers.partition(|caller| is_involved(*caller));
+    let is_named = |caller: usize| target.instances.iter().any(|hit| hit.0 == caller && part(hit).is_some());
+    if phase.health == Health::CutOff && !spared.is_empty() && !cut.iter().all(|caller| is_named(*caller)) {
+        let names: Vec<&str> = cut.iter().map(|caller| graph.nodes[*caller].name.as_str()).collect();
+        parts.push(format!("only from {}", names.join(", ")));
+    }
+    parts.into_iter().reduce(|all, next| format!("{all}, {next}"))
 }
 
 /// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.
@@ -194,21 +214,43 @@ fn jobs<'g>(graph: &'g CallGraph, service: usize, phase: &Phase) -> impl Iterato
     (USERS + 1..graph.nodes.len()).filter(is_job).filter(has_sent).map(|job| graph.nodes[job].name.as_str())
 }
 
+/// How many instances a service had in these of its slices, whether they served or not.
+fn instances(service: &Service, slices: &[Numbers]) -> u32 {
+    let all = |it: &Numbers| it.instances + it.down + it.paused;
+    // In the slice in which a fault begins or ends, an instance counts as both serving and out.
+    let inner = slices.get(1..slices.len() - 1).filter(|inner| !inner.is_empty());
+    let steady = inner.and_then(|inner| lower_quartile(inner.iter().map(|it| all(it).into())));
+    let most = service.slices.iter().map(|it| it.instances).max().unwrap_or(0);
+    steady.map_or_else(|| slices.iter().map(all).max().unwrap_or(0).min(most), |steady| steady as u32)
+}
+
+/// As in "100% from 10 s to 15 s, else 2%", if the share of the requests that a trouble has hit was far from steady.
+fn peak(graph: &CallGraph, service: &Service, phase: &Phase) -> Option<String> {
+    let hit: fn(&Numbers) -> u64 = match phase.health {
+        Health::Failing => |it| it.own_errors,
+        Health::Rejecting => |it| it.errors.overloaded,
+        Health::TimingOut => |it| it.errors.timeout,
+        _ => return None,
+    };
+    let part = |slice: usize| match &service.slices[slice] {
+        _ if phase.is_intermittent && service.health[slice] != phase.health => Part::default(),
+        numbers => Part { some: hit(numbers), all: numbers.ended() },
+    };
+    let Peak { slices, within, outside } = variation::peak(&Vec::from_iter(phase.slices.clone().map(part)))?;
+    let [from, to] = [slices.start, slices.end].map(|slice| seconds(graph.start_of(phase.slices.start + slice)));
+    let [within, outside] = [within, outside].map(|part| percent(part.some, part.all));
+    Some(format!("{within} between {from} and {to}, else {outside}"))
+}
+
 fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
     let mut notes = Vec::new();
-    // In the slice in which a fault begins or ends, an instance counts as both serving and out.
     let middle = &slices[slices.len() / 2];
     let out = |numbers: &Numbers| if health == Health::Paused { numbers.paused } else { numbers.down };
-    // One instance after the other may be out, with a time between them in which none is.
-    let middle = match health.is_absence() && out(middle) == 0 {
-        true => slices.iter().filter(|numbers| out(numbers) > 0).nth(1).unwrap_or(middle),
-        false => middle,
-    };
-    let (out, all) = (out(middle), middle.down + middle.paused + middle.instances);
-    let most = graph.nodes[service].slices.iter().map(|slice| slice.instances).max().unwrap_or(0);
-    let all = if slices.len() > 2 { all } else { all.min(most) };
-    if matches!(health, Health::Down | Health::Paused) && out > 0 && all > 1 {
-        notes.push(format!("{out} of {all} instances"));
+    let out = variation::instances_out(slices, out).filter(|_| matches!(health, Health::Down | Health::Paused));
+    if let Some((fewest, most)) = out {
+        let all = instances(&graph.nodes[service], slices).max(most);
+        let up_to = if fewest < most { "up to " } else { "" };
+        notes.extend((all > 1).then(|| format!("{up_to}{most} of {all} instances")));
     }
     if health == Health::Down && middle.instances > 0 {
         // A saturated service exhausts any pool, and a larger one would only add to its load.

@@ -2,7 +2,7 @@
 //!
 //! A fault may do harm alone and none beside another, which keeps the requests away from it.
 
-use super::health::{FULL, PRESSED};
+use super::health::{FULL, PRESSED, awaited};
 use super::numbers::lower_quartile;
 use super::{CallGraph, Cause, Health, Kind, Numbers, Phase, Service};
 use faultlab_core::engine::Span;
@@ -31,13 +31,31 @@ pub(super) fn is_unmet(graph: &CallGraph, cause: &Cause) -> bool {
         let is_negligible = numbers.waited.times(20) < Numbers::over(&graph.users().slices[window]).waited;
         let is_as_usual = matches!(phase.health, Health::Saturated | Health::Slow | Health::Paused | Health::TimingOut)
             && (is_quick || is_negligible)
-            && numbers.ended() * 10 >= numbers.requests * 9;
+            && (numbers.ended() + numbers.needless) * 10 >= numbers.requests * 9;
         let has_delayed = numbers.requests > 0 && phase.health.holds_up(&numbers) && !is_as_usual;
         numbers.errors.sum() + numbers.held_back == 0 && !has_delayed
     };
-    // What waits in a queue is no request yet.
-    let has_queue = graph.nodes.iter().any(|node| node.kind == Kind::Queue);
-    !has_queue && cause.phases.iter().all(is_unmet)
+    !is_behind_queue(graph, cause.service) && cause.phases.iter().all(is_unmet)
+}
+
+/// Whether a service was only slow: it has recovered, and no call on its path was given up or turned down since its trouble began.
+pub(super) fn has_only_delayed(graph: &CallGraph, cause: &Cause) -> bool {
+    let is_over = |it: &Phase| matches!(it.health, Health::Slow | Health::Saturated) && it.slices.end < graph.slices();
+    let start = cause.phases.iter().map(|phase| phase.slices.start).min().unwrap_or(0);
+    let has_failures = |node: &usize| {
+        let Numbers { errors, held_back, .. } = Numbers::over(&graph.nodes[*node].slices[start..]);
+        // A caller's errors may come from any service that it calls, and so may the breakers that they open.
+        if *node == cause.service { held_back + errors.sum() > 0 } else { errors.sum() > errors.error }
+    };
+    cause.phases.iter().all(is_over)
+        && !cause.path.iter().skip(1).any(has_failures)
+        && !is_behind_queue(graph, cause.service)
+}
+
+/// What waits in a queue is no request yet, so the numbers of such a service do not show all its harm.
+fn is_behind_queue(graph: &CallGraph, service: usize) -> bool {
+    let mut deliveries = graph.calls.iter().filter(|call| graph.nodes[call.from].kind == Kind::Queue);
+    deliveries.any(|it| [it.from, it.to].contains(&service) || awaited(graph, it.to).contains(&service))
 }
 
 fn is_strained(numbers: &Numbers) -> bool {
