@@ -592,6 +592,15 @@ fn random_faults_can_spare_the_start() {
         let first = story.lines().find(|line| line.contains("fault begins")).expect("a storm has faults");
         assert!(first.trim_start().starts_with("2."), "{first}");
     }
+    // Shrinking reads a drawn plan as a file with a nemesis of its own.
+    let nemesis = "nemesis = { kinds = ['pause'], every = '200ms..400ms', for = '100ms', keep_majority = false }";
+    let own = place("APP pay", &format!("{more}\nconfig.test.from = '2s'\n{nemesis}"));
+    own.run(&["run", "s.toml", "--no-page"]);
+    let story = own.read("out/process/s/story.txt");
+    assert!(
+        story.lines().find(|line| line.contains("fault begins")).unwrap().trim_start().starts_with("2."),
+        "{story}"
+    );
     let never = place("APP pay", &format!("{more}\nconfig.test.from = '3s'"));
     assert!(run(&never).exits(BAD_INPUT).err.contains("`from` leaves no time for random faults"));
 

@@ -98,7 +98,8 @@ def main():
     tests = {"reference": reference, "slow-start": slow_start, "starter": starter}
     tests["unlogged-victory"] = unlogged_victory
     for mistake in MISTAKES:
-        tests[mistake["name"]] = lambda work, mistake=mistake: caught(work, mistake)
+        name = mistake["name"]
+        tests[f"{name}-in-{mistake['stage']}" if name in tests else name] = lambda work, mistake=mistake: caught(work, mistake)
     chosen = sys.argv[1:] or list(tests)
     failed = 0
     with tempfile.TemporaryDirectory() as work:

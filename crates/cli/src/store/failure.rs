@@ -79,7 +79,9 @@ impl Checker<'_> {
         if let Some(toml::Value::Table(expect)) = shrunk.document.0.get_mut("expect") {
             expect.remove("violates");
         }
-        loaded.pattern().load(&loaded.source().name, &shrunk.document.text(&[])).map_or(plan, Arc::from)
+        let smallest = loaded.pattern().load(&loaded.source().name, &shrunk.document.text(&[])).ok();
+        // A program that does not repeat may pass this time. The plan still has the tape of its failure.
+        smallest.filter(|it| it.run(&RunOptions::default()).violations().next().is_some()).map_or(plan, Arc::from)
     }
 }
 

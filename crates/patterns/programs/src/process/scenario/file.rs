@@ -128,8 +128,9 @@ impl File {
         let until = Value::from(self.until().to_string());
         if let Some(Value::Table(nemesis)) = document.0.get_mut("nemesis") {
             nemesis.entry("until").or_insert(until.clone());
-            if let Some(from) = self.faults_from() {
-                nemesis.entry("from").or_insert(from.to_string().into());
+            // A nemesis that was read from a file always has a `from`.
+            if let Some(from) = self.faults_from().max(span(&nemesis.clone().into(), "from")) {
+                nemesis.insert("from".into(), from.to_string().into());
             }
             if !is_former {
                 nemesis.entry("targets").or_insert(self.targets());

@@ -68,6 +68,8 @@ impl Reply {
 pub(in super::super) enum Wrong {
     /// The status or the body is none that the interface has.
     Interface,
+    /// A request that cannot be repeated has got no answer in time.
+    Silence,
     /// A `cas` has succeeded, although the key has another value.
     Swapped,
     /// A read, or a `cas`, has not found the last value.
@@ -456,7 +458,9 @@ impl Client {
                 Err(failure) => failure,
             };
             if is_unknown && !may_repeat {
-                return Err(Note::Wrong { reply, kind: Wrong::Interface, text: format!("{asked} failed: {why}") });
+                let is_late = self.socket.now() - reply.asked >= timeout.as_nanos();
+                let kind = if is_late { Wrong::Silence } else { Wrong::Interface };
+                return Err(Note::Wrong { reply, kind, text: format!("{asked} failed: {why}") });
             }
             self.note(&Note::Refused { server: reply.server, why });
             is_first_attempt = false;

@@ -69,6 +69,7 @@ pub(in super::super) fn on_note(cluster: &mut Cluster, client: NodeId, note: Not
                     violated(&ANSWERS, "snapshot-lacks-sessions", text)
                 }
                 Wrong::Interface | Wrong::PutRefused => violated(&ANSWERS, "wrong-interface", text),
+                Wrong::Silence => violated(&ANSWERS, "hangs", text),
                 Wrong::Swapped => violated(&ANSWERS, "cas-ignores-from", text),
                 Wrong::LateCopy if is_doubtful && cluster.stage.has_raft() => {
                     explain_loss(cluster, client, reply, &text)
