@@ -21,9 +21,25 @@ pub struct Histogram {
     sum: u128,
     min: u64,
     max: u64,
+    marks: Vec<Mark>,
+}
+
+/// The values up to a limit that may lie within a bucket.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Mark {
+    limit: u64,
+    count: u64,
+    max: u64,
 }
 
 impl Histogram {
+    /// From now on, rounding takes no quantile across this limit. It must not have counted anything yet.
+    pub(crate) fn mark(&mut self, limit: Span) {
+        // A quantile may have to stay below the limit, or may reach it.
+        let limits = [limit.as_nanos().saturating_sub(1), limit.as_nanos()];
+        self.marks.extend(limits.map(|limit| Mark { limit, count: 0, max: 0 }));
+    }
+
     /// Counts one length of time.
     #[inline]
     pub fn record(&mut self, span: Span) {
@@ -33,6 +49,10 @@ impl Histogram {
         self.max = self.max.max(value);
         self.count += 1;
         self.sum += u128::from(value);
+        for mark in self.marks.iter_mut().filter(|mark| value <= mark.limit) {
+            mark.count += 1;
+            mark.max = mark.max.max(value);
+        }
     }
 
     /// Counts all that another has counted.
@@ -41,6 +61,7 @@ impl Histogram {
         if other.count == 0 {
             return;
         }
+        self.marks.clear();
         for (bucket, count) in (other.low..).zip(&other.counts) {
             *self.counter(bucket) += count;
         }
@@ -97,7 +118,9 @@ impl Histogram {
             seen += count;
             seen >= rank
         })?;
-        Some(Span::from_nanos(Self::upper_end(self.low + bucket).clamp(self.min, self.max)))
+        let rounded = Self::upper_end(self.low + bucket).clamp(self.min, self.max);
+        let crossed = self.marks.iter().filter(|mark| mark.count >= rank && mark.limit < rounded);
+        Some(Span::from_nanos(crossed.map(|mark| mark.max).min().unwrap_or(rounded)))
     }
 
     /// The buckets that hold something, shortest first: the longest length that each could hold, and how many it holds.
@@ -199,6 +222,20 @@ mod tests {
             let mut sum = of(&values[..split]);
             sum.add(&of(&values[split..]));
             assert_eq!(sum, of(&values));
+        }
+    }
+
+    #[test]
+    fn a_quantile_lies_on_the_true_side_of_a_mark() {
+        let values = [295, 296, 296, 300, 301, 590].map(Span::from_millis);
+        for limit in (294..=302).map(Span::from_millis) {
+            let mut histogram = Histogram::default();
+            histogram.mark(limit);
+            values.iter().for_each(|value| histogram.record(*value));
+            for (rank, exact) in (1..).zip(values) {
+                let found = histogram.quantile(rank * 1_000 / 6).unwrap();
+                assert_eq!(found.cmp(&limit), exact.cmp(&limit), "{found} for {exact} beside {limit}");
+            }
         }
     }
 

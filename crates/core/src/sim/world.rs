@@ -15,7 +15,7 @@ use crate::engine::ordered::OrderedMap;
 use crate::engine::queue::Queue;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::{Record, RecordId, RecordKind, Sink};
-use crate::engine::{LocalTime, NodeId, Time};
+use crate::engine::{LocalTime, NodeId, Span, Time};
 
 mod bounces;
 mod clocks;
@@ -258,6 +258,12 @@ impl<P: Protocol> World<P> {
     pub fn outline_into(&mut self, sink: Box<dyn Sink>) {
         self.sink = Some(sink);
         self.is_traced = false;
+    }
+
+    /// Before the run: a percentile of the latency will be held against this bound, so rounding must not take it across.
+    #[doc(hidden)]
+    pub fn mark_latency(&mut self, bound: Span) {
+        self.stats.latency.mark(bound);
     }
 
     /// The sink, as its own type.

@@ -10,6 +10,7 @@ use crate::faults::times::{begin_times, latest_restart, longest_wait};
 use crate::file::OperationTable;
 use crate::file::own::Common;
 use crate::pattern::about::About;
+use crate::tables::expect::{Bound, Limit};
 use crate::tables::network::{LinkTable, NetworkTable};
 use crate::tables::order::OrderTable;
 use crate::tables::select::Selector;
@@ -52,6 +53,8 @@ pub(crate) struct Blueprint {
     pub(crate) settle: Option<Settle>,
     /// When the last fault ends, and how soon an operation must succeed after it.
     pub(crate) progress: Option<(Time, Span)>,
+    /// The limits of the bounds on percentiles of the latency.
+    pub(super) latency_bounds: Vec<Span>,
     /// When clients are no longer asked.
     pub(super) load_until: Time,
     /// Single operations: when, which client, and what.
@@ -87,6 +90,7 @@ impl Blueprint {
             timetable,
             settle: settle.map(|settle| settle.begin(file.duration)),
             progress: file.expect.settles_within.map(|bound| (Time::ZERO + settled(file), bound)),
+            latency_bounds: file.expect.bounds.iter().filter_map(latency_bound).collect(),
             load_until: Time::ZERO + settle.map_or(file.duration, |settle| settle.at(file.duration)),
             operations: file.operation.iter().map(operation).collect(),
             limits: Limits {
@@ -98,6 +102,13 @@ impl Blueprint {
             schedule: file.schedule.as_ref().map(|table| table.schedule(&nodes)),
             nodes,
         }
+    }
+}
+
+fn latency_bound((name, bound): &(String, Bound)) -> Option<Span> {
+    match bound.limit {
+        Limit::Time(limit) if name.starts_with("latency_p") => Some(limit),
+        _ => None,
     }
 }
 
