@@ -541,3 +541,28 @@ fn an_average_does_not_hide_a_short_outage() {
     let text = cause("30s", more);
     assert!(text.contains("% between 10 s and 12 s, else "), "{text}");
 }
+
+/// A request takes 296 ms, and a few take twice that. The histogram's bucket reaches up to 302 ms.
+#[test]
+fn rounding_does_not_decide_a_bound_on_the_latency() {
+    let verdict = |bound: &str| {
+        let found = summary(&format!(
+            "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '50/s'\nnetwork.latency = '1ms'\n\
+            config.services.api = {{ time = '294ms', workers = 99 }}\nexpect.latency_p50 = '{bound}'\n\
+            fault = [{{ at = '5s', for = '200ms', slow = {{ who = 'api', work = 2 }} }}]"
+        ));
+        found["expectations"][0]["status"].clone()
+    };
+    assert_eq!(["<= 300ms", "<= 296ms", "< 296ms", ">= 300ms"].map(verdict), ["met", "met", "unmet", "unmet"]);
+}
+
+#[test]
+fn two_partitions_of_one_caller_are_checked_apart() {
+    let found = summary(
+        "title = 'T'\npattern = 'services'\nduration = '15s'\nworkload.pace.rate = '50/s'\nconfig.calls.timeout = '200ms'\n\
+        config.services = { api = { calls = ['auth', 'feed'], blocking = false }, auth = {}, feed = {} }\n\
+        fault = [{ at = '2s', for = '2s', partition = ['api', 'auth'] }, { at = '8s', for = '2s', partition = ['api', 'feed'] }]",
+    );
+    let faults = found["controls"]["faults"].as_array().unwrap().iter().map(|it| &it["fault"]);
+    assert_eq!(Vec::from_iter(faults), ["partition api from auth", "partition api from feed"]);
+}

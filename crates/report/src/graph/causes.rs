@@ -52,6 +52,12 @@ pub struct Phase {
     pub is_intermittent: bool,
 }
 
+impl Phase {
+    pub(super) fn meets(&self, slices: &Range<usize>) -> bool {
+        self.slices.start < slices.end && slices.start < self.slices.end
+    }
+}
+
 /// What came of a trouble, from the mildest to the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
 #[serde(rename_all = "lowercase")]

@@ -73,6 +73,7 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
         take_phases(graph, cause, &evidence.suspects);
         add_hidden_phases(graph, cause, &evidence.suspects);
         overlaps::set_times(graph, cause);
+        drop_harmless_absences(graph, cause, &evidence.suspects);
         mark_slowed(graph, cause);
     }
     all.retain(|it| !it.cause.phases.is_empty());
@@ -212,6 +213,21 @@ fn take_phases(graph: &mut CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
     for phase in cause.phases.iter().filter(|phase| !phase.is_intermittent && !phase.health.is_absence()) {
         let health = &mut graph.nodes[cause.service].health[phase.slices.clone()];
         health.iter_mut().filter(|health| !health.is_trouble()).for_each(|health| *health = phase.health);
+    }
+}
+
+/// A service may have been away twice, and only once with any harm.
+fn drop_harmless_absences(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
+    let service = cause.service;
+    let comes_from = |phase: &Phase, is_harmful: bool| {
+        let chosen = suspects.iter().filter(|it| (it.harm > 0 || it.breaks_a_bound) == is_harmful);
+        let mut faults = chosen.flat_map(|it| it.targets(graph)).filter(|(_, it)| it.services.contains(&service));
+        faults.any(|(during, it)| it.health == Some(phase.health) && phase.meets(&graph.slices_of(during)))
+    };
+    // An instance stays down while it starts, so a crash that is over may still be the reason.
+    let is_harmless = |it: &Phase| it.health.is_silent() && comes_from(it, false) && !comes_from(it, true);
+    if cause.phases.iter().any(|phase| comes_from(phase, true)) {
+        cause.phases.retain(|phase| !is_harmless(phase));
     }
 }
 

@@ -217,11 +217,10 @@ impl CallGraph {
         (0..self.slices()).max_by_key(badness).unwrap_or(0)
     }
 
-    /// The faults that gave a service this trouble within some slices.
-    fn faults_at(&self, service: usize, health: Health, slices: Range<usize>) -> impl Iterator<Item = &FaultTarget> {
-        let (from, to) = (self.start_of(slices.start), self.start_of(slices.end));
-        let meanwhile = self.faults.iter().zip(&self.targets).filter(move |((_, it), _)| it.from < to && from < it.to);
-        meanwhile.map(|(_, it)| it).filter(move |it| it.health == Some(health) && it.services.contains(&service))
+    /// The slices that have a part of this time.
+    fn slices_of(&self, during: &Interval) -> Range<usize> {
+        let end = self.slices_in(during.to.since(Time::ZERO));
+        end.min((during.from.as_nanos() / self.slice.as_nanos()) as usize)..end
     }
 
     /// How many slices a length of time can reach across.

@@ -4,7 +4,8 @@
 //! their times are read from the numbers of the run itself, whichever run or fault has suggested them.
 
 use super::causes::GAP;
-use super::{CallGraph, Cause, Health, Numbers, Phase};
+use super::{CallGraph, Cause, FaultTarget, Health, Numbers, Phase};
+use crate::timeline::Interval;
 use faultlab_core::engine::ordered::Sorting;
 use std::ops::Range;
 
@@ -101,7 +102,12 @@ enum Extent {
 fn extent(graph: &CallGraph, service: usize, health: Health, slice: usize) -> Extent {
     let node = &graph.nodes[service];
     let numbers = &node.slices[slice];
-    let partitions = Vec::from_iter(graph.faults_at(service, Health::CutOff, slice..slice + 1).map(|it| it.fault));
+    let cuts = |((_, during), target): &(&(String, Interval), &FaultTarget)| {
+        let slices = graph.slices_of(during);
+        let is_met = || node.slices[slices.clone()].iter().any(|numbers| numbers.cut > 0);
+        slices.contains(&slice) && target.calls.iter().any(|(_, to)| *to == service) && is_met()
+    };
+    let partitions = Vec::from_iter(graph.faults.iter().zip(&graph.targets).filter(cuts).map(|(_, it)| it.fault));
     Extent::Instances(match health {
         Health::Down => numbers.down.max((node.health[slice] == Health::Down).into()),
         Health::Paused => numbers.paused,

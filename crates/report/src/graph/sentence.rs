@@ -179,8 +179,12 @@ fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option
     if !matches!(phase.health, Health::Slow | Health::Failing | Health::CutOff) {
         return None;
     }
-    let mut faults = graph.faults_at(service, phase.health, phase.slices.clone());
-    let target = faults.next().filter(|_| faults.next().is_none())?;
+    let mut faults = graph.faults.iter().zip(&graph.targets).filter(|((_, during), target)| {
+        target.health == Some(phase.health)
+            && target.services.contains(&service)
+            && phase.meets(&graph.slices_of(during))
+    });
+    let (_, target) = faults.next().filter(|_| faults.next().is_none())?;
     // A partition around some instances of a caller cuts this service off from those alone.
     let is_involved = |other: usize| other == service || target.calls.contains(&(other, service));
     let part = |&(other, hit): &(usize, u32)| {

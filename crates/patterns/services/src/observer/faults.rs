@@ -1,6 +1,7 @@
 //! The faults of a run, as its call graph has them.
 
 use crate::message::Msg;
+use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
@@ -83,9 +84,22 @@ impl Run<'_> {
 }
 
 fn in_words(world: &World<Msg>, fault: usize) -> String {
-    // Of a partition, the smaller side says more.
-    let group = world.fault_targets(fault).iter().min_by_key(|group| group.len());
-    let servers = group.into_iter().flatten().map(|node| world.info(*node)).filter(|info| !info.client);
+    let action = &world.faults()[fault].action;
+    let mut sides: Vec<&Vec<NodeId>> = world.fault_targets(fault).iter().collect();
+    // The smaller side says more. The other one of a partition may be all the rest.
+    sides.order_by_key(|side| side.len());
+    let mut words = vec![action.word()];
+    words.extend(sides.first().into_iter().flat_map(|side| names_of(world, side)));
+    if let (Action::Partition(_), [_, other]) = (action, &sides[..])
+        && let [other] = names_of(world, other)[..]
+    {
+        words.extend(["from", other]);
+    }
+    words.join(" ")
+}
+
+fn names_of<'w>(world: &'w World<Msg>, group: &[NodeId]) -> Vec<&'w str> {
+    let servers = group.iter().map(|node| world.info(*node)).filter(|info| !info.client);
     let mut whom: Vec<&str> = servers.map(|info| info.name.as_str()).collect();
     let services = names::short(whom.iter().copied());
     let is_of_these = |node: &NodeId| {
@@ -96,8 +110,7 @@ fn in_words(world: &World<Msg>, fault: usize) -> String {
     if whom.len() > 3 || world.ids().filter(is_of_these).count() == whom.len() {
         whom = services;
     }
-    whom.insert(0, world.faults()[fault].action.word());
-    whom.join(" ")
+    whom
 }
 
 fn trouble(action: &Action) -> Option<Health> {
