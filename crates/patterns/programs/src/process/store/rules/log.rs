@@ -56,9 +56,13 @@ fn check_addition(&Change { cluster, node, old, new, is_restart }: &Change) -> C
         return Ok(());
     }
     if is_restart {
-        let first = common(&old.log, &new.log) + 1;
-        let text = format!("{node} has started again with a log that no leader had, from entry {first} on");
+        let known = cluster.leaders().map(|(_, leader)| common(&leader.log, &new.log)).max().unwrap_or(0);
+        let text = format!("{node} has started again with a log that no leader had, from entry {} on", known + 1);
         let text = format!("{text}: it {}", before_and_after(old, new));
+        // It has saved a leader's snapshot, and still has its own entries behind that.
+        if new.snapshot > old.snapshot && known >= new.snapshot && old.log.get(known) == new.log.get(known) {
+            return violated(&RAFT, "keeps-conflicting-tail", text);
+        }
         return forgotten(cluster, node, &RAFT, "forgets-log", &text);
     }
     if let Some((term, leader)) = sources().next_back() {
