@@ -566,3 +566,14 @@ fn two_partitions_of_one_caller_are_checked_apart() {
     let faults = found["controls"]["faults"].as_array().unwrap().iter().map(|it| &it["fault"]);
     assert_eq!(Vec::from_iter(faults), ["partition api from auth", "partition api from feed"]);
 }
+
+/// Alone, `db` is overloaded. The errors of `auth` take so much load away that it answers in time.
+#[test]
+fn a_slow_service_that_fails_no_request_comes_after_one_that_does() {
+    let found = causes(
+        "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '100/s'\nconfig.calls.timeout = '1s'\n\
+        config.services = { api = { calls = ['auth', 'db'], blocking = false }, auth.time = '1ms', db = { time = '5ms', workers = 8 } }\n\
+        fault = [{ at = '5s', for = '10s', slow = { who = 'db', work = 22 } }, { at = '5s', for = '10s', errors = { who = 'auth', share = '40%' } }]",
+    );
+    assert!(found[0] == "auth, failing, failed" && found[1].ends_with("slowed"), "{found:?}");
+}

@@ -77,14 +77,20 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
         mark_slowed(graph, cause);
     }
     all.retain(|it| !it.cause.phases.is_empty());
+    // A delay that fails requests alone may fail none here, as when another fault has taken load away.
+    let has_failed = |it: &Ranked| it.cause.effect == Effect::Failed && !signs::has_only_delayed(graph, &it.cause);
+    if all.iter().any(has_failed) {
+        for it in all.iter_mut().filter(|it| it.cause.effect == Effect::Failed && !has_failed(it)) {
+            it.cause.effect = Effect::Slowed;
+            it.harm = if evidence.effect == Effect::Failed { 0 } else { it.harm };
+        }
+        rank(&mut all, graph, evidence);
+    }
     // A fault that does harm alone stays named, but it has done none if another one has kept the requests away.
     let is_unmet = |it: &Ranked| it.cause.effect >= Effect::Slowed && signs::is_unmet(graph, &it.cause);
     if !all.iter().all(is_unmet) {
         all.order_by_key(is_unmet);
         all.iter_mut().filter(|it| is_unmet(it)).for_each(|it| it.cause.effect = Effect::None);
-    }
-    for Ranked { cause, .. } in all.iter_mut().skip(1).filter(|it| signs::has_only_delayed(graph, &it.cause)) {
-        cause.effect = cause.effect.min(Effect::Slowed);
     }
     let worded =
         |(rank, it): (usize, Ranked)| Cause { text: sentence::of(graph, &it.cause, rank, it.is_doubtful), ..it.cause };

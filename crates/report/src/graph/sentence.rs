@@ -238,7 +238,10 @@ fn peak(graph: &CallGraph, service: &Service, phase: &Phase) -> Option<String> {
     };
     let part = |slice: usize| match &service.slices[slice] {
         _ if phase.is_intermittent && service.health[slice] != phase.health => Part::default(),
-        numbers => Part { some: hit(numbers), all: numbers.ended() },
+        // While a call of the service hangs, only the requests that fail before it end.
+        numbers => {
+            Part { some: hit(numbers), all: numbers.ended().max(numbers.requests.saturating_sub(numbers.needless)) }
+        }
     };
     let Peak { slices, within, outside } = variation::peak(&Vec::from_iter(phase.slices.clone().map(part)))?;
     let [from, to] = [slices.start, slices.end].map(|slice| seconds(graph.start_of(phase.slices.start + slice)));

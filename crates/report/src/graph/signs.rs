@@ -38,16 +38,18 @@ pub(super) fn is_unmet(graph: &CallGraph, cause: &Cause) -> bool {
     !is_behind_queue(graph, cause.service) && cause.phases.iter().all(is_unmet)
 }
 
-/// Whether a service was only slow: it has recovered, and no call on its path was given up or turned down since its trouble began.
+/// Whether a service has only made requests wait: none was given up or turned down on its path since its trouble began, and none hangs.
 pub(super) fn has_only_delayed(graph: &CallGraph, cause: &Cause) -> bool {
-    let is_over = |it: &Phase| matches!(it.health, Health::Slow | Health::Saturated) && it.slices.end < graph.slices();
+    let users = &graph.users().total;
+    let are_few_open = users.requests.saturating_sub(users.ended()) * 10 <= users.errors.sum();
+    let only_delays = |it: &Phase| it.health.delays() && (it.slices.end < graph.slices() || are_few_open);
     let start = cause.phases.iter().map(|phase| phase.slices.start).min().unwrap_or(0);
     let has_failures = |node: &usize| {
         let Numbers { errors, held_back, .. } = Numbers::over(&graph.nodes[*node].slices[start..]);
         // A caller's errors may come from any service that it calls, and so may the breakers that they open.
         if *node == cause.service { held_back + errors.sum() > 0 } else { errors.sum() > errors.error }
     };
-    cause.phases.iter().all(is_over)
+    cause.phases.iter().all(only_delays)
         && !cause.path.iter().skip(1).any(has_failures)
         && !is_behind_queue(graph, cause.service)
 }
