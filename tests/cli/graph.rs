@@ -577,3 +577,14 @@ fn a_slow_service_that_fails_no_request_comes_after_one_that_does() {
     );
     assert!(found[0] == "auth, failing, failed" && found[1].ends_with("slowed"), "{found:?}");
 }
+
+#[test]
+fn a_partition_is_told_with_the_instances_that_it_takes_from_their_callers() {
+    let one = |name: &str| format!("{{ at = '3s', for = '4s', partition = [['{name}'], 'rest'] }}");
+    for faults in [one("db-1', 'db-2"), format!("{}, {}", one("db-1"), one("db-2"))] {
+        let more = "config.services = { api = { calls = ['db'], blocking = false }, db.instances = 3 }\n\
+            config.calls.timeout = '200ms'\nworkload.pace.rate = '60/s'";
+        let text = cause("12s", &format!("{more}\nfault = [{faults}]"));
+        assert!(text.contains("from 3 s to 7 s (2 of 3 instances)"), "{text}");
+    }
+}

@@ -249,8 +249,21 @@ fn mark_slowed(graph: &mut CallGraph, cause: &Cause) {
 /// Adds what the numbers do not show of the major faults. A slice has only one health, so an instance that is away hides any other
 /// trouble. A short fault is dropped beside its long aftermath, and most faults show only while callers still send.
 fn add_hidden_phases(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
-    let faults = suspects.iter().filter(|it| it.is_major).filter_map(|it| from_fault(graph, it, Effect::None));
-    for phase in faults.filter(|it| it.service == cause.service).flat_map(|it| it.phases) {
+    let service = cause.service;
+    let phases_of = |is_major: bool| {
+        let faults = suspects
+            .iter()
+            .filter(move |it| it.is_major == is_major)
+            .filter_map(|it| from_fault(graph, it, Effect::None));
+        faults.filter(move |it| it.service == service).flat_map(|it| it.phases)
+    };
+    // A minor fault adds no trouble, but one that is told anyway began with it.
+    for phase in phases_of(false).filter(|phase| !phase.is_intermittent) {
+        for known in cause.phases.iter_mut().filter(|it| it.health == phase.health && it.meets(&phase.slices)) {
+            known.slices.start = known.slices.start.min(phase.slices.start);
+        }
+    }
+    for phase in phases_of(true) {
         let is_same = |known: &Phase| known.health == phase.health;
         let middle = phase.slices.start + phase.slices.len() / 2;
         let shows = |known: &Phase| is_same(known) || !known.health.is_absence() && known.slices.contains(&middle);

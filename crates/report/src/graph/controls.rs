@@ -204,6 +204,9 @@ impl CallGraph {
             let [mut breaks_alone, missed_without] = [&alone, &without].map(missed);
             breaks_alone.retain(|bound| !controls.missed_anyway.contains(bound));
             let together = broken.iter().filter(|it| !breaks_alone.contains(it) && !missed_without.contains(it));
+            // Near the bound, chance alone decides on which side of it a run fails.
+            let is_chance = is_counted && late_after.is_none() && excess(controls.bad, bad(&without)) == 0;
+            let together = together.filter(|bound| !(is_chance && *bound == "success_rate"));
             let breaks: Vec<String> = breaks_alone.iter().chain(together).cloned().collect();
             let breaks_a_bound = breaks.iter().any(|bound| broken.contains(bound));
             let fault = words.to_owned();

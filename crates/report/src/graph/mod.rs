@@ -28,7 +28,7 @@ pub use summary::GraphSummary;
 
 use crate::timeline::Interval;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_core::engine::{Share, Span, Time};
+use faultlab_core::engine::{NodeId, Share, Span, Time};
 use std::cmp::Reverse;
 use std::ops::Range;
 
@@ -66,12 +66,26 @@ pub struct FaultTarget {
     pub fault: usize,
     /// The places of the services, in order. Those of a partition are the ones whose callers it has stopped.
     pub services: Vec<usize>,
-    /// For these and the other services that it names: the place, and how many instances it has hit.
-    pub instances: Vec<(usize, u32)>,
-    /// The calls that it parts, if it is a partition: each with the places of its caller and of its service.
-    pub calls: Vec<(usize, usize)>,
+    /// How many instances of each of these it has hit, unless it is a partition.
+    pub instances: Vec<u32>,
+    /// The calls that it parts, if it is one.
+    pub calls: Vec<PartedCall>,
     /// The trouble that it is to them.
     pub health: Option<Health>,
+}
+
+/// The calls from one service to another that a partition stops.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PartedCall {
+    /// The place of the caller.
+    pub from: usize,
+    /// That of the service.
+    pub to: usize,
+    /// The instances of the caller that cannot reach all of the service.
+    pub callers: Vec<NodeId>,
+    /// The instances of the service that not all of the caller can reach.
+    pub instances: Vec<NodeId>,
 }
 
 /// What a node of the graph is.

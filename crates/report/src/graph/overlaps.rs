@@ -105,7 +105,7 @@ fn extent(graph: &CallGraph, service: usize, health: Health, slice: usize) -> Ex
     let cuts = |((_, during), target): &(&(String, Interval), &FaultTarget)| {
         let slices = graph.slices_of(during);
         let is_met = || node.slices[slices.clone()].iter().any(|numbers| numbers.cut > 0);
-        slices.contains(&slice) && target.calls.iter().any(|(_, to)| *to == service) && is_met()
+        slices.contains(&slice) && target.calls.iter().any(|call| call.to == service) && is_met()
     };
     let partitions = Vec::from_iter(graph.faults.iter().zip(&graph.targets).filter(cuts).map(|(_, it)| it.fault));
     Extent::Instances(match health {

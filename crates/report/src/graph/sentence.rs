@@ -6,10 +6,11 @@ use super::health::{
 use super::numbers::lower_quartile;
 use super::signs::is_unmet;
 use super::variation::{self, Part, Peak};
-use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, Phase, Service, USERS, background, network};
+use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, PartedCall, Phase, Service, USERS, background, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 use faultlab_core::engine::{Span, Time};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// A slice of this length can hide a trouble, or make it look much longer.
@@ -174,37 +175,51 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     format!("{what}{often} from {from} to {to}{notes}")
 }
 
-/// As in "1 of 3 instances", if a single fault is behind a trouble that the numbers show only for the whole service.
+/// As in "1 of 3 instances", if faults tell that of a trouble that the numbers show only for the whole service.
 fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option<String> {
-    if !matches!(phase.health, Health::Slow | Health::Failing | Health::CutOff) {
-        return None;
+    let faults =
+        graph.faults.iter().zip(&graph.targets).filter(|((_, during), _)| phase.meets(&graph.slices_of(during)));
+    let targets = faults.map(|(_, target)| target).filter(|target| target.health == Some(phase.health));
+    match phase.health {
+        Health::CutOff => {
+            let calls = targets.flat_map(|target| &target.calls).filter(|call| call.to == service);
+            part_cut_off(graph, service, phase, &Vec::from_iter(calls))
+        }
+        Health::Slow | Health::Failing => {
+            let hits = targets.flat_map(|target| target.services.iter().zip(&target.instances));
+            let [(_, &hit)] = Vec::from_iter(hits.filter(|(other, _)| **other == service))[..] else { return None };
+            let all = all_instances(graph, service, phase);
+            (hit < all).then(|| format!("{hit} of {all} instances"))
+        }
+        _ => None,
     }
-    let mut faults = graph.faults.iter().zip(&graph.targets).filter(|((_, during), target)| {
-        target.health == Some(phase.health)
-            && target.services.contains(&service)
-            && phase.meets(&graph.slices_of(during))
-    });
-    let (_, target) = faults.next().filter(|_| faults.next().is_none())?;
-    // A partition around some instances of a caller cuts this service off from those alone.
-    let is_involved = |other: usize| other == service || target.calls.contains(&(other, service));
-    let part = |&(other, hit): &(usize, u32)| {
-        let node = &graph.nodes[other];
-        let slices = &node.slices[phase.slices.clone()];
-        let all = slices.iter().map(|slice| slice.instances).max()?.max(instances(node, slices));
-        (is_involved(other) && hit < all).then(|| match other == service {
-            true => format!("{hit} of {all} instances"),
-            false => format!("only from {hit} of the {all} instances of {}", node.name),
-        })
-    };
-    let mut parts: Vec<String> = target.instances.iter().filter_map(part).collect();
-    let callers = graph.calls.iter().filter(|call| call.to == service).map(|call| call.from);
-    let (cut, spared): (Vec<usize>, Vec<usize>) = callers.partition(|caller| is_involved(*caller));
-    let is_named = |caller: usize| target.instances.iter().any(|hit| hit.0 == caller && part(hit).is_some());
-    if phase.health == Health::CutOff && !spared.is_empty() && !cut.iter().all(|caller| is_named(*caller)) {
-        let names: Vec<&str> = cut.iter().map(|caller| graph.nodes[*caller].name.as_str()).collect();
-        parts.push(format!("only from {}", names.join(", ")));
+}
+
+/// Which instances and which callers the partitions of these calls concern, unless that is all of them.
+fn part_cut_off(graph: &CallGraph, service: usize, phase: &Phase, calls: &[&PartedCall]) -> Option<String> {
+    let hit = BTreeSet::from_iter(calls.iter().flat_map(|call| &call.instances)).len() as u32;
+    let all = all_instances(graph, service, phase);
+    let mut parts = Vec::from_iter((0 < hit && hit < all).then(|| format!("{hit} of {all} instances")));
+    let mut named = Vec::new();
+    let mut is_any_spared = false;
+    for caller in graph.calls.iter().filter(|call| call.to == service).map(|call| call.from) {
+        let own = calls.iter().filter(|call| call.from == caller).flat_map(|call| &call.callers);
+        let (hit, all) = (BTreeSet::from_iter(own).len() as u32, all_instances(graph, caller, phase));
+        let name = graph.nodes[caller].name.as_str();
+        is_any_spared |= hit == 0 || hit < all;
+        match hit {
+            0 => {}
+            _ if hit < all => named.push(format!("{hit} of the {all} instances of {name}")),
+            _ => named.push(name.to_owned()),
+        }
     }
-    parts.into_iter().reduce(|all, next| format!("{all}, {next}"))
+    parts.extend((is_any_spared && !named.is_empty()).then(|| format!("only from {}", named.join(", "))));
+    (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+fn all_instances(graph: &CallGraph, node: usize, phase: &Phase) -> u32 {
+    let slices = &graph.nodes[node].slices[phase.slices.clone()];
+    slices.iter().map(|slice| slice.instances).fold(instances(&graph.nodes[node], slices), u32::max)
 }
 
 /// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.

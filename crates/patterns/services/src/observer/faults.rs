@@ -5,7 +5,7 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
-use faultlab_report::graph::{Call, FaultTarget, Health, Numbers, Service, USERS};
+use faultlab_report::graph::{Call, FaultTarget, Health, Numbers, PartedCall, Service, USERS};
 use faultlab_report::timeline::Interval;
 use std::collections::BTreeSet;
 
@@ -34,49 +34,47 @@ impl Run<'_> {
     }
 
     fn target(&self, fault: usize, during: Interval) -> FaultTarget {
-        let services_of = |side: &Vec<NodeId>| side.iter().filter_map(|node| self.service_of[node.index()]).collect();
-        let groups = self.world.fault_targets(fault);
-        let sides: Vec<BTreeSet<usize>> = groups.iter().map(services_of).collect();
+        let sides = self.world.fault_targets(fault);
         let health = trouble(&self.world.faults()[fault].action);
-        let calls = if health == Some(Health::CutOff) { self.parted(&sides) } else { Vec::new() };
-        let services = match health {
-            Some(Health::CutOff) => self.cut_off(&calls, during),
-            // One side of a link is often all the rest.
-            _ => {
-                let fewest = sides.iter().map(BTreeSet::len).min();
-                sides.iter().filter(|side| Some(side.len()) == fewest).flatten().copied().collect()
-            }
-        };
-        let hit = |service: usize| {
-            let count =
-                |side: &Vec<NodeId>| side.iter().filter(|it| self.service_of[it.index()] == Some(service)).count();
-            Some((service, groups.iter().map(count).filter(|count| *count > 0).min()? as u32))
-        };
-        let instances = (USERS + 1..self.services.len()).filter_map(hit).collect();
-        FaultTarget {
-            fault,
-            services: services.into_iter().filter(|it| *it != USERS).collect(),
-            instances,
-            calls,
-            health,
+        if health == Some(Health::CutOff) {
+            let calls: Vec<PartedCall> = self.calls.iter().filter_map(|call| self.parted(call, sides)).collect();
+            let services = self.cut_off(&calls, during).into_iter().collect();
+            return FaultTarget { fault, services, instances: Vec::new(), calls, health };
         }
+        let services_of = |side: &Vec<NodeId>| side.iter().filter_map(|node| self.service_of[node.index()]).collect();
+        let named: Vec<BTreeSet<usize>> = sides.iter().map(services_of).collect();
+        // One side of a link is often all the rest.
+        let fewest = named.iter().map(BTreeSet::len).min();
+        let all: BTreeSet<usize> = named.into_iter().filter(|side| Some(side.len()) == fewest).flatten().collect();
+        let services: Vec<usize> = all.into_iter().filter(|service| *service != USERS).collect();
+        let hit = |service: &usize| self.instances(*service, sides).count() as u32;
+        FaultTarget { fault, instances: services.iter().map(hit).collect(), services, calls: Vec::new(), health }
     }
 
-    /// The calls between the sides of a partition.
-    fn parted(&self, sides: &[BTreeSet<usize>]) -> Vec<(usize, usize)> {
-        let sides_with = |service| (0..sides.len()).filter(move |side| sides[*side].contains(&service));
-        let is_parted =
-            |(from, to): &(usize, usize)| sides_with(*from).any(|one| sides_with(*to).any(|other| one != other));
-        self.calls.iter().map(|call| (call.from, call.to)).filter(is_parted).collect()
+    /// The instances of a service on the sides of a fault, each with the number of its side.
+    fn instances(&self, service: usize, sides: &[Vec<NodeId>]) -> impl Iterator<Item = (usize, NodeId)> {
+        let all = sides.iter().enumerate().flat_map(|(side, nodes)| nodes.iter().map(move |node| (side, *node)));
+        all.filter(move |(_, node)| self.service_of[node.index()] == Some(service))
+    }
+
+    /// What of a call a partition with these sides stops.
+    fn parted(&self, call: &Call, sides: &[Vec<NodeId>]) -> Option<PartedCall> {
+        let parted_from = |service: usize, peer: usize| {
+            let peers: BTreeSet<usize> = self.instances(peer, sides).map(|(side, _)| side).collect();
+            let own = self.instances(service, sides).filter(|(side, _)| peers.iter().any(|other| other != side));
+            own.map(|(_, node)| node).collect::<Vec<_>>()
+        };
+        let (callers, instances) = (parted_from(call.from, call.to), parted_from(call.to, call.from));
+        (!callers.is_empty()).then_some(PartedCall { from: call.from, to: call.to, callers, instances })
     }
 
     /// The services whose requests have met the partition of these calls.
-    fn cut_off(&self, calls: &[(usize, usize)], during: Interval) -> BTreeSet<usize> {
+    fn cut_off(&self, calls: &[PartedCall], during: Interval) -> BTreeSet<usize> {
         let slice = self.slice.as_nanos();
         let slices = (during.from.as_nanos() / slice) as usize..during.to.as_nanos().div_ceil(slice) as usize;
         let met =
             |service: &usize| self.services[*service].slices.get(slices.clone()).map_or(0, |it| Numbers::over(it).cut);
-        let mut called: BTreeSet<usize> = calls.iter().map(|(_, to)| *to).collect();
+        let mut called: BTreeSet<usize> = calls.iter().map(|call| call.to).collect();
         let most = called.iter().map(met).max().unwrap_or(0);
         called.retain(|service| met(service) * FEW >= most.max(1));
         called
