@@ -588,3 +588,13 @@ fn a_partition_is_told_with_the_instances_that_it_takes_from_their_callers() {
         assert!(text.contains("from 3 s to 7 s (2 of 3 instances)"), "{text}");
     }
 }
+
+#[test]
+fn an_instance_that_is_down_does_not_hide_the_slow_link_to_the_other() {
+    let found = causes(
+        "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '50/s'\nconfig.calls = { profile = 'grpc-go', timeout = '500ms' }\n\
+        config.services = { front = { calls = ['pay'], blocking = false }, pay.instances = 2 }\n\
+        fault = [{ at = '5s', crash = 'pay-1' }, { at = '15s', for = '10s', degrade = { from = 'front', to = 'pay-2', latency = '600ms' } }]",
+    );
+    assert!(found.len() == 1 && found[0].starts_with("pay, "), "{found:?}");
+}

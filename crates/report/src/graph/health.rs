@@ -100,11 +100,14 @@ impl Health {
         self.hides_the_wait() || matches!(self, Self::Saturated | Self::Slow | Self::Network | Self::TimingOut)
     }
 
-    /// The same with the numbers of that time: while an instance is down, the others may have too much to do, or be silent.
+    /// The same with the numbers of that time: while an instance is down, the others may have too much to do, be silent, or answer too late.
     pub(super) fn holds_up(self, numbers: &Numbers) -> bool {
         let is_strained = numbers.busy >= PRESSED || is_saturated(numbers) || lacks_connections(numbers);
         match self {
-            Self::Down => is_strained || numbers.paused > 0 || numbers.cut > 0 || numbers.is_stalled,
+            Self::Down => {
+                let is_silent = numbers.paused > 0 || numbers.cut > 0 || numbers.is_stalled;
+                is_strained || is_silent || numbers.errors.timeout > 0 && has_costly_timeouts(numbers)
+            }
             Self::TimingOut => is_strained || has_costly_timeouts(numbers),
             _ => self.delays(),
         }

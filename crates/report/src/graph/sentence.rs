@@ -278,6 +278,7 @@ fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], 
         // A saturated service exhausts any pool, and a larger one would only add to its load.
         if is_rest_saturated(slices) {
             notes.push("the rest was saturated".to_owned());
+            notes.extend((numbers.occupied.as_ppm() < 750_000).then(|| "not on all instances".to_owned()));
         } else if lacks_connections(numbers) {
             notes.push("its callers' pools were too small".to_owned());
         } else if mostly_rejects(numbers) {
