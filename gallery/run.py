@@ -56,7 +56,7 @@ def show_cause(bug: Bug, folder: Path, file: str) -> None:
     texts = [(results / name).read_text(errors="replace") for name in ("nodes.log", "trace.jsonl")]
     if not any(re.search(bug.evidence, text) for text in texts):
         raise Failure(f"the run in {results} has no `{bug.evidence}`, so this failure may have another cause")
-    print(f"  it shows the reported cause: {results / 'report.html'}")
+    print(f"  its run has the sign of the reported cause: {results / 'report.html'}")
 
 
 def find(bug: Bug, folder: Path, most_seeds: int) -> int:

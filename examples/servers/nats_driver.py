@@ -1,4 +1,4 @@
-"""A driver for NATS JetStream, with the workload `g-set`: client.py HOST REPLICAS
+"""A driver for NATS JetStream, with the workload `g-set`: nats_driver.py HOST REPLICAS
 
 Each element is a message with a subject of its own, so the subjects of the stream are the set.
 """
