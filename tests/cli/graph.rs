@@ -598,3 +598,13 @@ fn an_instance_that_is_down_does_not_hide_the_slow_link_to_the_other() {
     );
     assert!(found.len() == 1 && found[0].starts_with("pay, "), "{found:?}");
 }
+
+#[test]
+fn a_share_counts_the_requests_that_wait_behind_the_service() {
+    let more = "config.services = { api = { calls = ['db'], blocking = false, queue = 2000 }, db = { queue = 2000, time = '1ms' } }\n\
+        config.calls.timeout = 'none'\nworkload.pace.rate = '100/s'\n\
+        fault = [{ at = '5s', for = '10s', pause = 'db' }, { at = '7s', for = '6s', errors = { who = 'api', share = '20%' } }]";
+    let text = cause("30s", more);
+    let share = text.strip_prefix("api failed ").and_then(|rest| rest.split_once('%')?.0.parse::<u32>().ok());
+    assert!(share.is_some_and(|share| (15..=25).contains(&share)), "{text}");
+}

@@ -177,6 +177,11 @@ impl Numbers {
         self.ok + self.errors.sum()
     }
 
+    /// The requests of which a share is told. While a call of the service hangs, only those that fail before that call end.
+    pub(super) fn handled(&self) -> u64 {
+        self.ended().max(self.requests.saturating_sub(self.needless))
+    }
+
     /// How long callers waited on average, in nanoseconds.
     pub(super) fn mean_latency(&self) -> Option<u64> {
         self.waited.as_nanos().checked_div(self.ended())

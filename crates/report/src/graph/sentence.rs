@@ -136,7 +136,7 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     let all = slices.iter().zip(&graph.nodes[service].health[phase.slices.clone()]);
     let troubled: Vec<Numbers> = all.filter(|(_, health)| **health == phase.health).map(|(it, _)| it.clone()).collect();
     let own = if phase.is_intermittent && !troubled.is_empty() { Numbers::over(&troubled) } else { numbers.clone() };
-    let share = |part: u64| percent(part, own.ended());
+    let share = |part: u64| percent(part, own.handled());
     let what = match phase.health {
         Health::CutOff => "was cut off from callers".to_owned(),
         Health::Backlog => "had a backlog".to_owned(),
@@ -163,6 +163,9 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     };
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
+    }
+    if phase.health == Health::Down && is_rest_saturated(slices) && has_surge(graph, phase) {
+        notes.push("the load had surged".to_owned());
     }
     notes.extend(peak(graph, &graph.nodes[service], phase));
     if phase.health == Health::HeldBack {
@@ -222,6 +225,11 @@ fn all_instances(graph: &CallGraph, node: usize, phase: &Phase) -> u32 {
     slices.iter().map(|slice| slice.instances).fold(instances(&graph.nodes[node], slices), u32::max)
 }
 
+/// Without this, a service would seem unable to carry its usual load with one instance fewer.
+fn has_surge(graph: &CallGraph, phase: &Phase) -> bool {
+    graph.faults.iter().any(|(words, during)| words == "surge" && phase.meets(&graph.slices_of(during)))
+}
+
 /// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.
 fn jobs<'g>(graph: &'g CallGraph, service: usize, phase: &Phase) -> impl Iterator<Item = &'g str> {
     let is_job = |node: &usize| background::is_job(graph, *node);
@@ -253,10 +261,11 @@ fn peak(graph: &CallGraph, service: &Service, phase: &Phase) -> Option<String> {
     };
     let part = |slice: usize| match &service.slices[slice] {
         _ if phase.is_intermittent && service.health[slice] != phase.health => Part::default(),
-        // While a call of the service hangs, only the requests that fail before it end.
-        numbers => {
-            Part { some: hit(numbers), all: numbers.ended().max(numbers.requests.saturating_sub(numbers.needless)) }
+        // Errors come soon after their requests, while the other requests may end much later, all at once.
+        numbers if phase.health == Health::Failing => {
+            Part { some: hit(numbers), all: numbers.requests.saturating_sub(numbers.needless).max(hit(numbers)) }
         }
+        numbers => Part { some: hit(numbers), all: numbers.handled() },
     };
     let Peak { slices, within, outside } = variation::peak(&Vec::from_iter(phase.slices.clone().map(part)))?;
     let [from, to] = [slices.start, slices.end].map(|slice| seconds(graph.start_of(phase.slices.start + slice)));
@@ -284,7 +293,7 @@ fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], 
         } else if mostly_rejects(numbers) {
             notes.push(format!(
                 "the rest rejected {} of the requests",
-                percent(numbers.errors.overloaded, numbers.ended())
+                percent(numbers.errors.overloaded, numbers.handled())
             ));
         }
     }
