@@ -608,3 +608,15 @@ fn a_share_counts_the_requests_that_wait_behind_the_service() {
     let share = text.strip_prefix("api failed ").and_then(|rest| rest.split_once('%')?.0.parse::<u32>().ok());
     assert!(share.is_some_and(|share| (15..=25).contains(&share)), "{text}");
 }
+
+/// The crash fails all requests that the pause has held up. They are cancelled, so `db` has no errors.
+#[test]
+fn a_fault_without_which_fewer_requests_fail_has_an_effect() {
+    let found = causes(
+        "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '50/s'\nconfig.calls.profile = 'grpc-go'\n\
+        fault = [{ at = '5s', for = '10s', pause = 'db' }, { at = '14s', for = '1s', crash = 'api' }]\n[config.services]\n\
+        api = { profile = 'grpc-go', startup = '0s', calls = ['feed'] }\n\
+        feed = { profile = 'grpc-go', calls = ['db'] }\ndb = { profile = 'grpc-go' }",
+    );
+    assert!(found.iter().any(|it| it.starts_with("db, paused") && !it.ends_with("none")), "{found:?}");
+}

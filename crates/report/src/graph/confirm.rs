@@ -28,6 +28,8 @@ pub(super) struct Suspect<'a> {
     /// How many bad requests it explains.
     pub(super) harm: u64,
     pub(super) is_major: bool,
+    /// Whether clearly fewer requests are bad without it.
+    pub(super) is_needed: bool,
     /// Whether this run misses a bound of `[expect]` because of it.
     pub(super) breaks_a_bound: bool,
     /// The causes of the run that has no other fault.
@@ -87,7 +89,10 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
         rank(&mut all, graph, evidence);
     }
     // A fault that does harm alone stays named, but it has done none if another one has kept the requests away.
-    let is_unmet = |it: &Ranked| it.cause.effect >= Effect::Slowed && signs::is_unmet(graph, &it.cause);
+    let is_unmet = |it: &Ranked| {
+        let is_needed = evidence.suspects.iter().any(|fault| fault.is_needed && fault.is_aimed_at(graph, &it.cause));
+        it.cause.effect >= Effect::Slowed && !is_needed && signs::is_unmet(graph, &it.cause)
+    };
     if !all.iter().all(is_unmet) {
         all.order_by_key(is_unmet);
         all.iter_mut().filter(|it| is_unmet(it)).for_each(|it| it.cause.effect = Effect::None);

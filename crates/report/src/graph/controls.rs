@@ -205,7 +205,8 @@ impl CallGraph {
             breaks_alone.retain(|bound| !controls.missed_anyway.contains(bound));
             let together = broken.iter().filter(|it| !breaks_alone.contains(it) && !missed_without.contains(it));
             // Near the bound, chance alone decides on which side of it a run fails.
-            let is_chance = is_counted && late_after.is_none() && excess(controls.bad, bad(&without)) == 0;
+            let is_needed = excess(controls.bad, bad(&without)) > 0;
+            let is_chance = is_counted && late_after.is_none() && !is_needed;
             let together = together.filter(|bound| !(is_chance && *bound == "success_rate"));
             let breaks: Vec<String> = breaks_alone.iter().chain(together).cloned().collect();
             let breaks_a_bound = breaks.iter().any(|bound| broken.contains(bound));
@@ -214,7 +215,7 @@ impl CallGraph {
             let harm = controls.harm(&control);
             let alone = alone.attached::<Self>()?.causes.clone();
             let is_major = is_counted && harm * MINOR >= controls.bad;
-            suspects.push(Suspect { words, harm, is_major, breaks_a_bound, alone });
+            suspects.push(Suspect { words, harm, is_major, is_needed, breaks_a_bound, alone });
             controls.faults.push(control);
         }
         for (suspect, control) in suspects.iter_mut().zip(&controls.faults) {
