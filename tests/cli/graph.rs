@@ -539,6 +539,10 @@ fn an_average_does_not_hide_a_short_outage() {
     let more = "config.services.db = {}\nworkload.pace.rate = '100/s'\n\
         fault = [{ at = '2s', for = '26s', errors = { who = 'db', share = '10%' } }, { at = '10s', for = '2s', errors.who = 'db' }]";
     let text = cause("30s", more);
+    assert!(text.contains("and failed 100% of its requests from 10 s to 12 s and failed "), "{text}");
+    // The same where a setting makes the usual errors.
+    let more = "config.services.db.errors = '10%'\nworkload.pace.rate = '100/s'\nfault = [{ at = '10s', for = '2s', errors.who = 'db' }]";
+    let text = cause("30s", more);
     assert!(text.contains("% between 10 s and 12 s, else "), "{text}");
 }
 
@@ -619,4 +623,85 @@ fn a_fault_without_which_fewer_requests_fail_has_an_effect() {
         feed = { profile = 'grpc-go', calls = ['db'] }\ndb = { profile = 'grpc-go' }",
     );
     assert!(found.iter().any(|it| it.starts_with("db, paused") && !it.ends_with("none")), "{found:?}");
+}
+
+/// The pause fails requests at first. Afterwards the link only delays them.
+#[test]
+fn a_fault_is_told_to_its_end_although_it_stops_failing_requests() {
+    let summary = summary(
+        "title = 'T'\npattern = 'services'\nduration = '50s'\nworkload.pace.rate = '50/s'\nexpect.latency_p99 = '<= 300ms'\n\
+        config.calls = { profile = 'grpc-go', timeout = '1s', balancer = 'round-robin' }\n\
+        config.services = { gw = { profile = 'grpc-go', instances = 2, calls = ['db'] }, db = { profile = 'grpc-go', instances = 3 } }\n\
+        fault = [{ at = '10s', for = '10s', pause = 'gw-1' }, { at = '12s', for = '30s', degrade = { from = 'gw', to = 'db', latency = '400ms' } }]",
+    );
+    let causes = summary["causes"].to_string();
+    assert!(causes.contains("db had messages lost or delayed by the network from 12 s to 42 s"), "{causes}");
+    assert_eq!(summary["controls"]["faults"][0]["fault"], "degrade gw to db");
+}
+
+#[test]
+fn errors_of_two_instances_are_told_apart() {
+    let more = "config.services.db.instances = 2\nworkload.pace.rate = '100/s'\n\
+        fault = [{ at = '5s', for = '5s', errors.who = 'db-1' }, { at = '20s', for = '5s', errors.who = 'db-2' }]";
+    let text = cause("30s", more);
+    for times in ["from 5 s to 10 s", "from 20 s to 25 s"] {
+        assert!(text.contains(&format!("{times} (1 of 2 instances)")), "{text}");
+    }
+}
+
+#[test]
+fn a_fault_of_a_zone_is_checked_under_its_name() {
+    let summary = summary(
+        "title = 'T'\npattern = 'services'\nduration = '20s'\nworkload.pace.rate = '100/s'\nconfig.zones = 2\n\
+        config.services = { api = { instances = 4, calls = ['db'] }, db.instances = 4 }\n\
+        fault = [{ at = '5s', for = '5s', pause.zone = 1 }]",
+    );
+    assert_eq!(summary["controls"]["faults"][0]["fault"], "pause zone-1");
+}
+
+/// The one instance of `orders` that is called is busy, with or without faults.
+#[test]
+fn a_service_that_is_as_busy_as_ever_is_not_blamed_for_its_link() {
+    let summary = summary(
+        "title = 'T'\npattern = 'services'\nduration = '60s'\nseed = 115\nworkload.pace.rate = '80/s'\n\
+        config.calls = { profile = 'grpc-go', timeout = '500ms' }\n\
+        fault = [{ at = '10s', for = '5s', degrade = { from = 'orders', to = 'stock', latency = '400ms' } }, { at = '11s', slow = { who = 'pay', work = 200 } }]\n\
+        [config.services]\napi = { profile = 'grpc-go', time = '5ms', calls = ['orders'] }\n\
+        orders = { profile = 'grpc-go', instances = 3, time = '10ms', cores = 1, calls = ['pay', 'stock'] }\n\
+        pay = { profile = 'grpc-go', instances = 2, time = '2ms' }\nstock = { profile = 'grpc-go', time = '2ms' }",
+    );
+    let texts = Vec::from_iter(summary["causes"].as_array().unwrap().iter().map(|it| it["text"].as_str().unwrap()));
+    assert!(texts[0].starts_with("pay "), "{texts:?}");
+    assert!(texts.iter().all(|it| !it.starts_with("orders ") || it.contains("may have added")), "{texts:?}");
+}
+
+/// The breaker of the users lets few requests through, so few calls are held back on their way to `db`.
+#[test]
+fn a_breaker_further_up_does_not_hide_the_wait_to_reconnect() {
+    let more = "config.calls.profile = 'go-zero'\nworkload.pace.rate = '100/s'\nfault = [{ at = '10s', for = '20s', crash = 'db' }]\n\
+        config.services = { gw = { profile = 'go-zero', calls = ['db'] }, db = { startup = '10s' } }";
+    let text = cause("90s", more);
+    assert!(text.contains("had calls held back by its callers") && text.contains("waited to reconnect"), "{text}");
+}
+
+#[test]
+fn a_pause_does_not_inherit_the_breaker_that_another_fault_opens() {
+    let summary = summary(
+        "title = 'T'\npattern = 'services'\nduration = '60s'\nworkload.pace.rate = '100/s'\nconfig.calls.profile = 'go-zero'\n\
+        config.services = { api = { profile = 'go-zero', instances = 2, calls = ['pay'] }, pay = { profile = 'go-zero', instances = 2 } }\n\
+        fault = [{ at = '10s', for = '20s', pause = 'api-1' }, { at = '20s', for = '20s', errors.who = 'pay' }]",
+    );
+    let causes = summary["causes"].as_array().unwrap();
+    assert_eq!(causes[0]["service"], "pay");
+    assert!(!causes[1..].iter().any(|it| it["troubles"].to_string().contains("held back")), "{causes:?}");
+}
+
+#[test]
+fn a_partition_that_comes_and_goes_is_no_long_outage() {
+    let more = "config.services = { api.calls = ['db'], db = {} }\nconfig.calls.timeout = '200ms'\nworkload.pace.rate = '50/s'\n\
+        fault = [{ at = '10s', every = '3s', until = '17s', for = '1s', partition = ['api', 'db'] }]";
+    let text = cause("150s", more);
+    for times in ["from 10 s to 11 s", "from 13 s to 14 s", "from 16 s to 17 s"] {
+        assert!(text.contains(times), "{text}");
+    }
 }

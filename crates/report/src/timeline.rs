@@ -11,6 +11,7 @@ use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 
 use faultlab_core::engine::trace::{Delivery, DropReason, Impairment, Outcome, Record, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Span, Time};
+use std::ops::Range;
 
 #[cfg(test)]
 mod tests;
@@ -44,6 +45,15 @@ pub struct Interval {
     pub from: Time,
     /// Its end.
     pub to: Time,
+}
+
+impl Interval {
+    /// Of `count` slices of this `length` from the start of a run, those that have a part of it.
+    #[doc(hidden)]
+    pub fn slices(&self, length: Span, count: usize) -> Range<usize> {
+        let end = count.min(self.to.as_nanos().div_ceil(length.as_nanos()) as usize);
+        end.min((self.from.as_nanos() / length.as_nanos()) as usize)..end
+    }
 }
 
 /// What one node was and went through.

@@ -6,7 +6,7 @@
 use super::health::mostly;
 use super::numbers::lower_quartile;
 use super::paths::{failing_path, if_awaited, slowest_path, through_failing_caller, widest_path};
-use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, background, blocking, overlaps, sentence};
+use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, background, blocking, sentence, times};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
 use std::cmp::Reverse;
@@ -15,7 +15,7 @@ use std::ops::Range;
 /// An episode goes on across so many slices without its trouble.
 pub(super) const GAP: usize = 2;
 /// An episode that fails no request matters if it lasts so long, or a third of the run.
-const LASTING: Span = Span::from_secs(3);
+pub(super) const LASTING: Span = Span::from_secs(3);
 /// What fails less than one request for so many of the worst is left out.
 const MINOR: u64 = 20;
 /// A trouble that is so many times shorter than the worst of its service only leads into it, or out of it.
@@ -128,7 +128,7 @@ pub(super) fn find(graph: &mut CallGraph) {
     };
     let worded = |(rank, (_, cause)): (usize, &(u64, Cause))| {
         let mut cause = cause.clone();
-        overlaps::complete(graph, &mut cause);
+        times::complete(graph, &mut cause);
         cause.text = sentence::of(graph, &cause, rank, sentence::is_dispensable(graph, cause.service));
         cause
     };
@@ -314,15 +314,20 @@ fn were_slowed(graph: &CallGraph, window: &Range<usize>, within: &Numbers) -> bo
 /// The episodes of a service as one cause, with a bound on the requests that failed.
 fn cause(service: usize, slices: &[Numbers], episodes: &[Episode]) -> Option<(u64, Cause)> {
     let worst = episodes.iter().max_by_key(|episode| (episode.effect, episode.failed))?;
-    let mut phases: Vec<Phase> = Vec::new();
-    for episode in episodes {
+    let matters = |episode: &Episode| {
         let is_brief = episode.slices.len() * BRIEF < worst.slices.len() && episode.health != worst.health;
         // Few calls fail at a service without instances if a breaker holds the others back.
         let is_outage = mostly(&slices[episode.slices.clone()], |numbers| numbers.instances == 0);
         let is_minor = !is_outage && episode.failed.saturating_mul(MINOR) < worst.failed;
-        if !episode.health.is_absence() && (is_brief || is_minor) {
-            continue;
-        }
+        episode.health.is_absence() || !is_brief && !is_minor
+    };
+    // A trouble that is told has not ended where it stopped failing requests.
+    let goes_on = |episode: &Episode| {
+        let mut same = episodes.iter().filter(|other| other.health == episode.health && matters(other));
+        same.any(|other| episode.slices.len() * BRIEF >= other.slices.len())
+    };
+    let mut phases: Vec<Phase> = Vec::new();
+    for episode in episodes.iter().filter(|episode| matters(episode) || goes_on(episode)) {
         match phases.iter_mut().find(|phase| phase.health == episode.health) {
             Some(phase) => {
                 phase.slices.end = episode.slices.end;

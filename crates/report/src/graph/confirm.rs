@@ -4,9 +4,8 @@
 //! the troubles that followed, and a fault that breaks no bound comes after those that do. The sentences have the numbers of the run itself.
 
 use super::paths::{if_awaited, slowest_path, through_failing_caller, widest_path};
-use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, causes, overlaps, sentence, signs};
+use super::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, causes, sentence, signs, times};
 use crate::timeline::Interval;
-use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use std::cmp::Reverse;
 
@@ -74,8 +73,8 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
         cause.phases.retain(|phase| signs::is_possible(&graph.nodes[cause.service], phase));
         take_phases(graph, cause, &evidence.suspects);
         add_hidden_phases(graph, cause, &evidence.suspects);
-        overlaps::set_times(graph, cause);
-        drop_harmless_absences(graph, cause, &evidence.suspects);
+        times::correct(graph, cause);
+        drop_harmless_phases(graph, cause, &evidence.suspects);
         mark_slowed(graph, cause);
     }
     all.retain(|it| !it.cause.phases.is_empty());
@@ -167,11 +166,14 @@ fn of_major_faults(graph: &CallGraph, evidence: &Evidence) -> Vec<Ranked> {
             own.any(|(_, target)| cause.phases.iter().all(|phase| target.health == Some(phase.health)))
         };
         let is_harmless = evidence.effect == Effect::Failed && evidence.suspects.iter().any(is_of_fault);
+        let is_aside = is_harmless
+            || sentence::is_dispensable(graph, cause.service)
+            || usual.is_none() && signs::has_its_usual_load(graph, evidence.healthy, cause);
         Ranked {
             cause: cause.clone(),
             harm: aimed.max(usual).max(surge).or(follows).unwrap_or(0),
             is_target: aimed.is_some(),
-            is_doubtful: aimed.is_none() && (is_harmless || sentence::is_dispensable(graph, cause.service)),
+            is_doubtful: aimed.is_none() && is_aside,
         }
     };
     evidence.major.causes.iter().map(rank).collect()
@@ -186,9 +188,8 @@ fn from_fault(graph: &CallGraph, suspect: &Suspect, effect: Effect) -> Option<Ca
         (Health::CutOff, all) => *all.iter().max_by_key(|service| graph.nodes[**service].total.cut)?,
         _ => return None,
     };
-    let times = || suspect.targets(graph).map(|(during, _)| during);
-    let first = (times().map(|it| it.from).min()?.as_nanos() / graph.slice.as_nanos()) as usize;
-    let slices = first..graph.slices_in(times().map(|it| it.to).max()?.since(Time::ZERO));
+    let times = || suspect.targets(graph).map(|(during, _)| graph.slices_of(during));
+    let slices = times().map(|it| it.start).min()?..times().map(|it| it.end).max()?;
     let busiest = || widest_path(graph, service, |call| if_awaited(graph, call).calls).1;
     let path = match effect {
         Effect::Backlog => background::path_through_backlog(graph, service)?,
@@ -227,8 +228,8 @@ fn take_phases(graph: &mut CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
     }
 }
 
-/// A service may have been away twice, and only once with any harm.
-fn drop_harmless_absences(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
+/// A service may have met two faults, and only one with any harm.
+fn drop_harmless_phases(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
     let service = cause.service;
     let comes_from = |phase: &Phase, is_harmful: bool| {
         let chosen = suspects.iter().filter(|it| (it.harm > 0 || it.breaks_a_bound) == is_harmful);
@@ -236,7 +237,7 @@ fn drop_harmless_absences(graph: &CallGraph, cause: &mut Cause, suspects: &[Susp
         faults.any(|(during, it)| it.health == Some(phase.health) && phase.meets(&graph.slices_of(during)))
     };
     // An instance stays down while it starts, so a crash that is over may still be the reason.
-    let is_harmless = |it: &Phase| it.health.is_silent() && comes_from(it, false) && !comes_from(it, true);
+    let is_harmless = |it: &Phase| it.health != Health::Down && comes_from(it, false) && !comes_from(it, true);
     if cause.phases.iter().any(|phase| comes_from(phase, true)) {
         cause.phases.retain(|phase| !is_harmless(phase));
     }
@@ -254,30 +255,16 @@ fn mark_slowed(graph: &mut CallGraph, cause: &Cause) {
 /// Adds what the numbers do not show of the major faults. A slice has only one health, so an instance that is away hides any other
 /// trouble. A short fault is dropped beside its long aftermath, and most faults show only while callers still send.
 fn add_hidden_phases(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect]) {
-    let service = cause.service;
-    let phases_of = |is_major: bool| {
-        let faults = suspects
-            .iter()
-            .filter(move |it| it.is_major == is_major)
-            .filter_map(|it| from_fault(graph, it, Effect::None));
-        faults.filter(move |it| it.service == service).flat_map(|it| it.phases)
-    };
-    // A minor fault adds no trouble, but one that is told anyway began with it.
-    for phase in phases_of(false).filter(|phase| !phase.is_intermittent) {
-        for known in cause.phases.iter_mut().filter(|it| it.health == phase.health && it.meets(&phase.slices)) {
-            known.slices.start = known.slices.start.min(phase.slices.start);
-        }
-    }
-    for phase in phases_of(true) {
-        let is_same = |known: &Phase| known.health == phase.health;
-        let middle = phase.slices.start + phase.slices.len() / 2;
-        let shows = |known: &Phase| is_same(known) || !known.health.is_absence() && known.slices.contains(&middle);
-        if !cause.phases.iter().any(shows) {
+    let major = suspects.iter().filter(|it| it.is_major).filter_map(|it| from_fault(graph, it, Effect::None));
+    for phase in major.filter(|it| it.service == cause.service).flat_map(|it| it.phases) {
+        // The sentence on a saturated service says that its work was slower.
+        let tells_slowdown = |known: &Phase| {
+            let common = known.slices.start.max(phase.slices.start)..known.slices.end.min(phase.slices.end);
+            (known.health, phase.health) == (Health::Saturated, Health::Slow)
+                && common.len() * 4 >= phase.slices.len() * 3
+        };
+        if !cause.phases.iter().any(|known| known.health == phase.health || tells_slowdown(known)) {
             cause.phases.push(phase);
-        } else if !phase.is_intermittent {
-            for known in cause.phases.iter_mut().filter(|known| is_same(known)) {
-                known.slices = known.slices.start.min(phase.slices.start)..known.slices.end.max(phase.slices.end);
-            }
         }
     }
 }

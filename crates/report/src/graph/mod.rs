@@ -13,11 +13,11 @@ mod controls;
 mod health;
 mod network;
 mod numbers;
-mod overlaps;
 mod paths;
 mod sentence;
 mod signs;
 mod summary;
+mod times;
 mod variation;
 
 pub use causes::{Cause, Effect, Phase};
@@ -68,13 +68,23 @@ pub struct FaultTarget {
     pub services: Vec<usize>,
     /// How many instances of each of these it has hit, unless it is a partition.
     pub instances: Vec<u32>,
-    /// The calls that it parts, if it is one.
+    /// The calls that cross it, if it is a fault of the network.
     pub calls: Vec<PartedCall>,
     /// The trouble that it is to them.
     pub health: Option<Health>,
 }
 
-/// The calls from one service to another that a partition stops.
+impl FaultTarget {
+    /// A fault of the network counts for the service that is called.
+    fn hits(&self, service: usize) -> bool {
+        match self.health {
+            Some(Health::CutOff | Health::Network) => self.calls.iter().any(|call| call.to == service),
+            _ => self.services.contains(&service),
+        }
+    }
+}
+
+/// The calls from one service to another that cross a partition or a bad link.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartedCall {
@@ -233,8 +243,13 @@ impl CallGraph {
 
     /// The slices that have a part of this time.
     fn slices_of(&self, during: &Interval) -> Range<usize> {
-        let end = self.slices_in(during.to.since(Time::ZERO));
-        end.min((during.from.as_nanos() / self.slice.as_nanos()) as usize)..end
+        during.slices(self.slice, self.slices())
+    }
+
+    /// The faults that are this trouble to a service, with their slices.
+    fn faults_at(&self, service: usize, health: Health) -> impl Iterator<Item = (Range<usize>, &FaultTarget)> {
+        let all = self.faults.iter().zip(&self.targets).map(|((_, during), target)| (self.slices_of(during), target));
+        all.filter(move |(_, target)| target.health == Some(health) && target.hits(service))
     }
 
     /// How many slices a length of time can reach across.

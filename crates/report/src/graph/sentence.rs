@@ -159,12 +159,13 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     // The other notes have averages over all instances, which would seem to be about those few.
     let mut notes = match part_of_instances(graph, service, phase) {
         Some(part) => vec![part],
-        None => notes(graph, service, phase.health, slices, &numbers),
+        None => notes(graph, service, phase, &numbers),
     };
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
-    if phase.health == Health::Down && is_rest_saturated(slices) && has_surge(graph, phase) {
+    let is_overloaded = phase.health == Health::Saturated || phase.health == Health::Down && is_rest_saturated(slices);
+    if is_overloaded && has_surge(graph, phase) {
         notes.push("the load had surged".to_owned());
     }
     notes.extend(peak(graph, &graph.nodes[service], phase));
@@ -180,11 +181,10 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
 
 /// As in "1 of 3 instances", if faults tell that of a trouble that the numbers show only for the whole service.
 fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option<String> {
-    let faults =
-        graph.faults.iter().zip(&graph.targets).filter(|((_, during), _)| phase.meets(&graph.slices_of(during)));
-    let targets = faults.map(|(_, target)| target).filter(|target| target.health == Some(phase.health));
+    let faults = graph.faults_at(service, phase.health).filter(|(slices, _)| phase.meets(slices));
+    let targets = faults.map(|(_, target)| target);
     match phase.health {
-        Health::CutOff => {
+        Health::CutOff | Health::Network => {
             let calls = targets.flat_map(|target| &target.calls).filter(|call| call.to == service);
             part_cut_off(graph, service, phase, &Vec::from_iter(calls))
         }
@@ -198,7 +198,7 @@ fn part_of_instances(graph: &CallGraph, service: usize, phase: &Phase) -> Option
     }
 }
 
-/// Which instances and which callers the partitions of these calls concern, unless that is all of them.
+/// Which instances and which callers the faults on these calls concern, unless that is all of them.
 fn part_cut_off(graph: &CallGraph, service: usize, phase: &Phase, calls: &[&PartedCall]) -> Option<String> {
     let hit = BTreeSet::from_iter(calls.iter().flat_map(|call| &call.instances)).len() as u32;
     let all = all_instances(graph, service, phase);
@@ -225,7 +225,7 @@ fn all_instances(graph: &CallGraph, node: usize, phase: &Phase) -> u32 {
     slices.iter().map(|slice| slice.instances).fold(instances(&graph.nodes[node], slices), u32::max)
 }
 
-/// Without this, a service would seem unable to carry its usual load with one instance fewer.
+/// Without this, a service would seem unable to carry its usual load.
 fn has_surge(graph: &CallGraph, phase: &Phase) -> bool {
     graph.faults.iter().any(|(words, during)| words == "surge" && phase.meets(&graph.slices_of(during)))
 }
@@ -273,7 +273,9 @@ fn peak(graph: &CallGraph, service: &Service, phase: &Phase) -> Option<String> {
     Some(format!("{within} between {from} and {to}, else {outside}"))
 }
 
-fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], numbers: &Numbers) -> Vec<String> {
+fn notes(graph: &CallGraph, service: usize, phase: &Phase, numbers: &Numbers) -> Vec<String> {
+    let health = phase.health;
+    let slices = &graph.nodes[service].slices[phase.slices.clone()];
     let mut notes = Vec::new();
     let middle = &slices[slices.len() / 2];
     let out = |numbers: &Numbers| if health == Health::Paused { numbers.paused } else { numbers.down };
@@ -303,6 +305,9 @@ fn notes(graph: &CallGraph, service: usize, health: Health, slices: &[Numbers], 
         && (health == Health::Slow || health == Health::Saturated && is_steadily_slow(slices, slices.len() / 2))
     {
         notes.push(format!("its work took about {}% longer", (percent - 95) / 10 * 10));
+    } else if health == Health::Saturated && graph.faults_at(service, Health::Slow).any(|(it, _)| phase.meets(&it)) {
+        // Too little of its work was done to tell by how much.
+        notes.push("a fault had slowed it".to_owned());
     }
     if matches!(health, Health::Slow | Health::Network) && lacks_connections(numbers) {
         notes.push("its callers' pools were exhausted".to_owned());

@@ -54,6 +54,12 @@ pub(super) fn has_only_delayed(graph: &CallGraph, cause: &Cause) -> bool {
         && !is_behind_queue(graph, cause.service)
 }
 
+/// Whether a service was only saturated, and at its peak at most a fifth busier than in the `healthy` run.
+pub(super) fn has_its_usual_load(graph: &CallGraph, healthy: &CallGraph, cause: &Cause) -> bool {
+    let [own, usual] = [graph, healthy].map(|run| run.nodes[cause.service].peak_busy().as_ppm());
+    own <= usual + usual / 5 && cause.phases.iter().all(|phase| phase.health == Health::Saturated)
+}
+
 /// What waits in a queue is no request yet, so the numbers of such a service do not show all its harm.
 fn is_behind_queue(graph: &CallGraph, service: usize) -> bool {
     let mut deliveries = graph.calls.iter().filter(|call| graph.nodes[call.from].kind == Kind::Queue);

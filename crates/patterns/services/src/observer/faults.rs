@@ -2,6 +2,7 @@
 
 use crate::message::Msg;
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
@@ -36,8 +37,8 @@ impl Run<'_> {
     fn target(&self, fault: usize, during: Interval) -> FaultTarget {
         let sides = self.world.fault_targets(fault);
         let health = trouble(&self.world.faults()[fault].action);
+        let calls: Vec<PartedCall> = self.calls.iter().filter_map(|call| self.parted(call, sides)).collect();
         if health == Some(Health::CutOff) {
-            let calls: Vec<PartedCall> = self.calls.iter().filter_map(|call| self.parted(call, sides)).collect();
             let services = self.cut_off(&calls, during).into_iter().collect();
             return FaultTarget { fault, services, instances: Vec::new(), calls, health };
         }
@@ -46,9 +47,14 @@ impl Run<'_> {
         // One side of a link is often all the rest.
         let fewest = named.iter().map(BTreeSet::len).min();
         let all: BTreeSet<usize> = named.into_iter().filter(|side| Some(side.len()) == fewest).flatten().collect();
-        let services: Vec<usize> = all.into_iter().filter(|service| *service != USERS).collect();
+        let mut services: Vec<usize> = all.into_iter().filter(|service| *service != USERS).collect();
+        // A bad link is the trouble of the service that is called through it, and not of its caller.
+        let is_called = |service: &usize| calls.iter().any(|call| call.to == *service);
+        if services.iter().any(is_called) {
+            services.retain(is_called);
+        }
         let hit = |service: &usize| self.instances(*service, sides).count() as u32;
-        FaultTarget { fault, instances: services.iter().map(hit).collect(), services, calls: Vec::new(), health }
+        FaultTarget { fault, instances: services.iter().map(hit).collect(), services, calls, health }
     }
 
     /// The instances of a service on the sides of a fault, each with the number of its side.
@@ -57,7 +63,7 @@ impl Run<'_> {
         all.filter(move |(_, node)| self.service_of[node.index()] == Some(service))
     }
 
-    /// What of a call a partition with these sides stops.
+    /// What of a call goes from one side of a fault to another.
     fn parted(&self, call: &Call, sides: &[Vec<NodeId>]) -> Option<PartedCall> {
         let parted_from = |service: usize, peer: usize| {
             let peers: BTreeSet<usize> = self.instances(peer, sides).map(|(side, _)| side).collect();
@@ -70,10 +76,10 @@ impl Run<'_> {
 
     /// The services whose requests have met the partition of these calls.
     fn cut_off(&self, calls: &[PartedCall], during: Interval) -> BTreeSet<usize> {
-        let slice = self.slice.as_nanos();
-        let slices = (during.from.as_nanos() / slice) as usize..during.to.as_nanos().div_ceil(slice) as usize;
-        let met =
-            |service: &usize| self.services[*service].slices.get(slices.clone()).map_or(0, |it| Numbers::over(it).cut);
+        let met = |service: &usize| {
+            let slices = &self.services[*service].slices;
+            Numbers::over(&slices[during.slices(self.slice, slices.len())]).cut
+        };
         let mut called: BTreeSet<usize> = calls.iter().map(|call| call.to).collect();
         let most = called.iter().map(met).max().unwrap_or(0);
         called.retain(|service| met(service) * FEW >= most.max(1));
@@ -81,12 +87,19 @@ impl Run<'_> {
     }
 }
 
+/// As in "crash db-1", "partition db from api" or "degrade api to db". Faults with the same words are checked as one.
 fn in_words(world: &World<Msg>, fault: usize) -> String {
     let action = &world.faults()[fault].action;
     let mut sides: Vec<&Vec<NodeId>> = world.fault_targets(fault).iter().collect();
-    // The smaller side says more. The other one of a partition may be all the rest.
+    let word = action.word();
+    if let (Action::OneWay(_) | Action::Window(..), [from, to]) = (action, &sides[..])
+        && let ([from], [to]) = (&names_of(world, from)[..], &names_of(world, to)[..])
+    {
+        return format!("{word} {from} to {to}");
+    }
+    // The smaller side says more. The other one may be all the rest.
     sides.order_by_key(|side| side.len());
-    let mut words = vec![action.word()];
+    let mut words = vec![word];
     words.extend(sides.first().into_iter().flat_map(|side| names_of(world, side)));
     if let (Action::Partition(_), [_, other]) = (action, &sides[..])
         && let [other] = names_of(world, other)[..]
@@ -97,18 +110,29 @@ fn in_words(world: &World<Msg>, fault: usize) -> String {
 }
 
 fn names_of<'w>(world: &'w World<Msg>, group: &[NodeId]) -> Vec<&'w str> {
-    let servers = group.iter().map(|node| world.info(*node)).filter(|info| !info.client);
-    let mut whom: Vec<&str> = servers.map(|info| info.name.as_str()).collect();
-    let services = names::short(whom.iter().copied());
-    let is_of_these = |node: &NodeId| {
-        let name = world.info(*node).name.as_str();
-        services.contains(&name) || names::family(name).is_some_and(|family| services.contains(&family))
+    let servers = Vec::from_iter(group.iter().map(|node| world.info(*node)).filter(|info| !info.client));
+    let instances: Vec<&str> = servers.iter().map(|info| info.name.as_str()).collect();
+    let services = names::short(instances.iter().copied());
+    let count = |is_chosen: &dyn Fn(&NodeInfo) -> bool| {
+        world.ids().map(|node| world.info(node)).filter(|info| !info.client && is_chosen(info)).count()
     };
-    // Instances are named only if they are few, and not all of their services.
-    if whom.len() > 3 || world.ids().filter(is_of_these).count() == whom.len() {
-        whom = services;
+    let is_of_these = |info: &NodeInfo| {
+        services.contains(&info.name.as_str())
+            || names::family(&info.name).is_some_and(|family| services.contains(&family))
+    };
+    if count(&is_of_these) == servers.len() {
+        return services;
     }
-    whom
+    let is_all = |place: &&str| {
+        servers.iter().all(|info| info.lies_in(place)) && count(&|info| info.lies_in(place)) == servers.len()
+    };
+    // A zone or a machine.
+    let mut places = servers.iter().take(1).flat_map(|info| &info.region).flat_map(|region| region.split('/'));
+    match places.find(is_all) {
+        Some(place) if servers.len() > 1 => vec![place],
+        _ if servers.len() > 3 => [vec!["some of"], services].concat(),
+        _ => instances,
+    }
 }
 
 fn trouble(action: &Action) -> Option<Health> {
