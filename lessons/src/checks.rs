@@ -59,11 +59,13 @@ impl Folder {
         Ok(None)
     }
 
-    /// Whether the advice for a case is that of its usual mistake, although the answer has given another wrong result.
+    /// Whether the advice for a case is that of its usual mistakes, although the answer has given another wrong result.
     pub fn is_guess(&self, failure: &Failure<'_>) -> bool {
-        let mistake = self.mistakes().into_iter().find(|mistake| mistake.name == failure.name());
-        let broke = failure.broke.as_ref().filter(|_| failure.is_case());
-        mistake.zip(broke).is_some_and(|(mistake, broke)| !self.is_alike(&mistake, broke))
+        let Some(broke) = failure.broke.as_ref().filter(|_| failure.is_case()) else { return false };
+        let is_for_any_result = failure.advice.as_ref().is_some_and(|advice| advice.yours.is_empty());
+        let mut usual = self.mistakes();
+        usual.retain(|it| it.name == failure.name() || broke.what != GENERATED && it.case == Some(&broke.what));
+        is_for_any_result && !usual.is_empty() && !usual.iter().any(|mistake| self.is_alike(mistake, broke))
     }
 
     /// A run in which an answer does harm, after a case has refused it. The checks come in the order of their ideas, so the first

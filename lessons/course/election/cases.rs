@@ -102,6 +102,7 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
         ("the-first-payment", 0, 1),
         ("the-same-leader", 4, 4),
         ("a-new-leader", 4, 5),
+        ("a-new-leader", 4, 9),
         ("an-old-leader", 5, 4),
         ("an-old-leader", 90, 1),
     ];

@@ -44,7 +44,7 @@ exercise! {
         /// server asks all others for their votes in that term, and counts its own.
         fn on_silence(&self, me: NodeId, promise: Promise) -> Promise;
 
-        /// A candidate asks for this server's vote in a term. Returns what to do, in this order.
+        /// A candidate asks for this server's vote in a term. Returns what to do, in this order. A request that is repeated gets the same answer.
         fn on_vote_request(&self, promise: Promise, candidate: NodeId, term: Term) -> Vec<Act>;
 
         /// Whether a candidate with this number of votes, including its own, becomes leader.

@@ -31,6 +31,8 @@ fn leases(part: &dyn Discovery, cases: &mut Cases<'_>) {
     expire("dead-leaves", one, &[100, 200, 300, 50, 150, 2100, 250, 400], &[6]);
     let two = "Six machines renewed theirs less than half a second ago, m2 has been silent for 2.9 s and m6 for 2.1 s";
     expire("two-dead", two, &[100, 2900, 300, 50, 150, 2100, 250, 400], &[2, 6]);
+    let half = "Four machines renewed theirs less than half a second ago, and m1 to m4 have been silent for 9 s";
+    expire("half-dead", half, &[9000, 9000, 9000, 9000, 150, 50, 250, 400], &[1, 2, 3, 4]);
     let late = "Seven machines renewed theirs less than half a second ago, m6 has been silent for 1.2 s";
     expire("living-stays", late, &[100, 200, 300, 50, 150, 1200, 250, 400], &[]);
     expire("no-leases", "There are no leases", &[], &[]);
@@ -41,6 +43,8 @@ fn leases(part: &dyn Discovery, cases: &mut Cases<'_>) {
     let back =
         "The network was broken for 4 s. m5 has just renewed its lease, and the seven others have been silent for 4 s";
     expire("first-to-return", back, &[4000, 4100, 4200, 4050, 10, 4150, 4250, 4300], &[]);
+    let some = "The network was broken for 4 s. Three machines have just renewed their leases, and five have been silent for 4 s";
+    expire("first-to-return", some, &[4000, 30, 4200, 4050, 10, 4150, 80, 4300], &[]);
 }
 
 fn changes(part: &dyn Discovery, cases: &mut Cases<'_>) {

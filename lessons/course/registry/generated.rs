@@ -1,4 +1,4 @@
-//! Lists of any length. An answer may choose when it doubts itself, so either few leases are silent, or all are.
+//! Lists of any length. An answer may choose how long a silence must be, so each lease is clearly silent or clearly not.
 
 use super::cases::told;
 use super::*;
@@ -20,21 +20,16 @@ pub(super) fn cases(part: &dyn Discovery, cases: &mut Cases<'_>) {
 fn expires(part: &dyn Discovery, input: &mut Input) {
     let length = input.one_of(&[2_000, 400, 30_000]);
     let now = LocalTime::from_nanos((input.time() + 10 * length) as u64 * 1_000_000);
-    let are_all_silent = input.one_of(&[false, false, true]);
-    let silence = |input: &mut Input, least| match input.around(length, least..=10 * length) {
+    let silence = |input: &mut Input| match input.around(length, length * 4 / 5..=10 * length) {
         // At exactly its length a lease may end or not.
         silence if silence == length => length + 1,
         silence => silence,
     };
     let most = input.most(16);
-    let mut silences = input.list(4..=most, |input| match are_all_silent {
-        true => silence(input, length * 4 / 5),
+    let silences = input.list(1..=most, |input| match input.bool() {
+        true => silence(input),
         false => input.int(0..=length / 4 - 1),
     });
-    for _ in 0..input.count(0..=silences.len() / 4) {
-        let place = input.count(0..=silences.len() - 1);
-        silences[place] = silence(input, length * 4 / 5);
-    }
     input.given(format_args!("Leases last {length} ms, and m1, m2 and so on have been silent for {silences:?} ms"));
     let lease = |(machine, silence): (u32, &Millis)| Lease {
         instance: Instance { address: NodeId(machine), tenant: 1, service: Service::Payments },

@@ -69,6 +69,7 @@ exercise! {
     /// The missing part.
     pub trait Discovery: Sync {
         /// At the registry, every 50 ms: which instances are removed from the list? A living instance renews its lease four times in its `length`.
+        /// If more than half of the instances have been silent for about half a lease, the fault is probably in the network, and none is removed.
         fn expire(&self, leases: &[Lease], length: Span, now: LocalTime) -> Vec<Instance>;
 
         /// At a shop whose list has all changes up to number `known`: it is told of change `number`. Changes are numbered 1, 2, 3, ..
@@ -76,6 +77,7 @@ exercise! {
         fn on_change(&self, known: u64, number: u64) -> Step;
 
         /// At a shop that wants to pay: which instance does it call? The list begins with another one each time, so the first one is fine.
+        /// A silent instance is better than none.
         fn pick(&self, list: &[Known]) -> Option<Instance>;
     }
 }

@@ -62,8 +62,8 @@ mistakes! {
     "first-back-first" {
         case: "the-last-first",
         fails: ("a-refusal", "nothing-stands-on-what-was-given-back"),
-        look: "Two steps must be undone, and the order matters. Later steps depend on earlier ones: goods that are \
-               still on their way need the money that was paid for them. So the last one goes first.",
+        look: "Each step that is done must be undone, and the order matters. Later steps depend on earlier ones: goods \
+               that are still on their way need the money that was paid for them. So the last one goes first.",
         hints: [
             "Which of the done steps depends on another one?",
             "Go through `STEPS` from the last to the first. Does your function end the order after one undo?",

@@ -47,6 +47,8 @@ impl Lab<'_> {
             let advised = input.as_ref().filter(|input| input.advice.is_some()).unwrap_or(&failure);
             if chosen.is_guess(advised) {
                 self.say(self.tr("The lab does not know this wrong result. It guesses from the input:"));
+            } else if is_run && !advised.is_case() && advised.advice.is_some() {
+                self.say(self.tr("Several mistakes can break this. The lab guesses the most common one:"));
             }
             if let Some(advice) = &advised.advice {
                 self.say(text::wrap(&self.worded(&chosen, &advice.look)));

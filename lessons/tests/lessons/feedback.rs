@@ -47,12 +47,13 @@ fn a_refused_answer_is_shown_failing_beside_the_reference() {
 #[ignore = "needs Python"]
 fn a_run_that_fails_is_followed_by_the_smallest_input() {
     let place = workplace("input");
-    answer(&place, "election", |right| right + "\ndef pays(last, term):\n    return 0 <= term - last <= 1\n");
+    answer(&place, "election", |right| right + "\ndef pays(last, term):\n    return term - last in (0, 1, 5)\n");
     let (code, output, _) = lab(&place, "check election");
     assert!(
         code == 1 && output.contains("report.html") && output.contains("`pays` gets `last` = 0, `term` = 2"),
         "{output}"
     );
+    assert!(output.contains("The lab guesses"), "{output}");
 }
 
 #[test]

@@ -155,3 +155,8 @@ fn pays(&self, last: Term, term: Term) -> bool {
 fn pays(&self, last: Term, term: Term) -> bool {
     last == 0 || term == last
 }
+
+// wrong a-new-leader: expects that each term has a leader who pays
+fn pays(&self, last: Term, term: Term) -> bool {
+    term == last || term == last + 1
+}

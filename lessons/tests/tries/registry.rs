@@ -1,10 +1,8 @@
 // Answers of readers, for tests/lessons/answers.rs.
 
-// When so many instances are silent that the network must be at fault is a matter of taste, and so is the last millisecond of a lease.
+// From when on an instance counts as silent is a matter of taste, and so is the last millisecond of a lease.
 // equivalent: let silent = leases.iter().filter(|lease| silent_for(lease).times(2) >= length).count();
 // equivalent: let silent = leases.iter().filter(|lease| silent_for(lease).times(3) > length).count();
-// equivalent: if silent * 2 >= leases.len() {
-// equivalent: if silent * 3 > leases.len() {
 // equivalent: leases.iter().filter(|lease| silent_for(lease) >= length).map(|lease| lease.instance).collect()
 
 // wrong first-to-return: a registry that has heard from no instance for half a lease removes none
@@ -29,7 +27,7 @@ fn expire(&self, leases: &[Lease], length: Span, now: LocalTime) -> Vec<Instance
             strange += 1;
         }
     }
-    if strange * 2 >= leases.len() { vec![] } else { gone }
+    if strange * 2 > leases.len() { vec![] } else { gone }
 }
 
 // right: applies the last change once more
@@ -154,4 +152,22 @@ fn pick(&self, list: &[Known]) -> Option<Instance> {
     let there = list.iter().filter(|known| known.instance.service == Service::Payments).filter(newest);
     let there: Vec<&Known> = there.collect();
     there.iter().find(|known| !known.silent).or(there.first()).map(|known| known.instance)
+}
+
+// wrong first-to-return: trusts its ears when a third of the instances have renewed
+fn expire(&self, leases: &[Lease], length: Span, now: LocalTime) -> Vec<Instance> {
+    let fresh = leases.iter().filter(|lease| now.since(lease.renewed) * 2 <= length).count();
+    if fresh * 3 < leases.len() {
+        return vec![];
+    }
+    leases.iter().filter(|lease| now.since(lease.renewed) > length).map(|lease| lease.instance).collect()
+}
+
+// wrong half-dead: blames the network when exactly half of the instances are silent
+fn expire(&self, leases: &[Lease], length: Span, now: LocalTime) -> Vec<Instance> {
+    let silent = leases.iter().filter(|lease| now.since(lease.renewed) * 2 > length).count();
+    if silent * 2 >= leases.len() {
+        return vec![];
+    }
+    leases.iter().filter(|lease| now.since(lease.renewed) > length).map(|lease| lease.instance).collect()
 }
