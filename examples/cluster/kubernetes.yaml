@@ -26,6 +26,8 @@ spec:
           # 1 says that a property broke, which is a result and no failed pod.
           args:
             - faultlab sweep /scenario/storm.toml --seeds 10000000 --part auto/8 --out /results --quiet || [ $? -eq 1 ]
+          # For real programs, in a cluster whose default profile refuses the call `personality`:
+          # securityContext: { seccompProfile: { type: Unconfined } }
           resources:
             requests: { cpu: "4", memory: 1Gi }
             limits: { cpu: "4", memory: 2Gi }

@@ -131,7 +131,9 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         let now = now.with_programs(programs::digests(&*scenario)).probed_like(header, &*scenario);
         now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
     };
-    found().unwrap_or_else(|| unexplained(&format!("{} is missing or has changed since the sweep", file.display())))
+    let options = "or needs the same --set (for --guided: --set config.guided=true)";
+    let cause = format!("{} is missing or has changed since the sweep, {options}", file.display());
+    found().unwrap_or_else(|| unexplained(&cause))
 }
 
 /// The parts in the folder of a scenario, as `sweep --part` names them: `sweep-2of8`.
