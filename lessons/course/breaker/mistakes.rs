@@ -166,7 +166,7 @@ mistakes! {
     /// rounds a tenth of the requests down
     "rounds-down" {
         case: "generated",
-        look: "No retries are fewer than a tenth of one request. If you round that tenth down, a quiet caller can never retry.",
+        look: "Zero retries is less than a tenth of one request. If you round that tenth down, a quiet caller can never retry.",
         hints: [
             "What is a tenth of 9 requests in your code?",
             "A division of whole numbers drops the rest.",

@@ -200,14 +200,15 @@ impl Source {
             Value::Null => language.nothing().to_owned(),
             found => shortened(&found.to_string()),
         };
-        let (name, expected) = (language.function(function.name), expected(mismatch.expected, &mismatch.found));
+        let name = language.function(function.name);
+        let expected = expected(language, mismatch.expected, &mismatch.found);
         let cause = format!("after `{name}`, {subject} is {found}. It must be {expected}.");
         self.defect(Defect::SHAPE, self.function_line(function.name), &cause)
     }
 }
 
 /// What should be there, in words.
-fn expected(shape: Shape, found: &Value) -> String {
+fn expected(language: Language, shape: Shape, found: &Value) -> String {
     match shape {
         Shape::Nothing => "nothing".into(),
         Shape::Bool => "true or false".into(),
@@ -218,8 +219,8 @@ fn expected(shape: Shape, found: &Value) -> String {
         Shape::Int | Shape::Long => "a whole number".into(),
         Shape::Millis => "a whole number of milliseconds".into(),
         Shape::Text => "a string".into(),
-        Shape::Optional(inner) => format!("{}, or nothing", expected(*inner, found)),
-        Shape::Changed(inner) => expected(*inner, found),
+        Shape::Optional(inner) => format!("{}, or {} for none", expected(language, *inner, found), language.nothing()),
+        Shape::Changed(inner) => expected(language, *inner, found),
         Shape::List(_, None) => "a list".into(),
         Shape::List(_, Some(length)) => format!("a list of {length}"),
         Shape::Struct(record) => format!("a `{}`", record.name),

@@ -210,7 +210,12 @@ impl<T: ToJson> ToJson for Option<T> {
 
 impl<T: FromJson> FromJson for Option<T> {
     fn from_json(value: &Value) -> Result<Self, Mismatch> {
-        if value.is_null() { Ok(None) } else { T::from_json(value).map(Some) }
+        if value.is_null() {
+            return Ok(None);
+        }
+        // A value such as -1 may be meant as none, so the message must offer that too.
+        let or_none = |inner: Mismatch| if inner.found == *value { Mismatch::of::<Self>(value) } else { inner };
+        T::from_json(value).map(Some).map_err(or_none)
     }
 }
 

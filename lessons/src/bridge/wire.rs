@@ -83,10 +83,12 @@ pub(super) fn request(language: Language, function: &Function, arguments: Vec<Va
 
 /// A call, for people.
 pub(super) fn call_text(language: Language, function: &Function, given: &[Value]) -> String {
-    let arguments = function
-        .arguments
-        .iter()
-        .zip(given)
-        .map(|(field, value)| format!("{} = {value}", language.argument(field.name)));
+    let argument = |(field, value): (&Field, &Value)| {
+        // Python's fields have the same names, and only its host needs to be told their classes.
+        let value =
+            if language == Language::Python { value.clone() } else { to_language(language, value, field.shape) };
+        format!("{} = {value}", language.argument(field.name))
+    };
+    let arguments = function.arguments.iter().zip(given).map(argument);
     format!("{}({})", language.function(function.name), arguments.collect::<Vec<_>>().join(", "))
 }

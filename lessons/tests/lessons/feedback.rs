@@ -126,3 +126,12 @@ fn each_lesson_after_the_warm_up_names_a_demo() {
         assert!(home().join("../demos").join(demo).join("README.md").exists(), "{demo}");
     }
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn a_number_in_place_of_none_is_told_how_to_write_none() {
+    let place = workplace("none");
+    answer(&place, "replicated-log", |right| right + "\ndef elect(in_sync):\n    return -1\n");
+    let (code, output, _) = lab(&place, "check replicated-log");
+    assert!(code == 1 && output.contains("It must be 0 or more, or None for none"), "{output}");
+}
