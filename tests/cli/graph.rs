@@ -705,3 +705,15 @@ fn a_partition_that_comes_and_goes_is_no_long_outage() {
         assert!(text.contains(times), "{text}");
     }
 }
+
+/// Alone, the errors fail requests. Here they meet none.
+#[test]
+fn no_cause_fails_requests_in_a_run_in_which_all_succeed() {
+    let found = causes(
+        "title = 'T'\npattern = 'services'\nduration = '30s'\nworkload.pace.rate = '40/s'\nconfig.calls.profile = 'grpc-go'\n\
+        expect = { success_rate = '>= 90%', latency_p99 = '<= 300ms' }\n\
+        config.services = { api = { profile = 'grpc-go', calls = ['pay'] }, pay.profile = 'grpc-go' }\n\
+        fault = [{ at = '10s', for = '5s', errors.who = 'pay' }, { at = '10s', for = '5s', pause = 'pay' }]",
+    );
+    assert_eq!(found, ["pay, paused, slowed"]);
+}

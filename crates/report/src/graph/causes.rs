@@ -56,6 +56,10 @@ impl Phase {
     pub(super) fn meets(&self, slices: &Range<usize>) -> bool {
         self.slices.start < slices.end && slices.start < self.slices.end
     }
+
+    pub(super) fn begins_in(&self, slices: &Range<usize>) -> bool {
+        slices.contains(&self.slices.start)
+    }
 }
 
 /// What came of a trouble, from the mildest to the worst.

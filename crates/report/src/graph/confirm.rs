@@ -79,8 +79,10 @@ pub(super) fn correct(graph: &mut CallGraph, evidence: &Evidence) {
     }
     all.retain(|it| !it.cause.phases.is_empty());
     // A delay that fails requests alone may fail none here, as when another fault has taken load away.
-    let has_failed = |it: &Ranked| it.cause.effect == Effect::Failed && !signs::has_only_delayed(graph, &it.cause);
-    if all.iter().any(has_failed) {
+    let is_only_late = evidence.effect == Effect::Slowed && graph.users().total.errors.sum() == 0;
+    let has_failed =
+        |it: &Ranked| it.cause.effect == Effect::Failed && !is_only_late && !signs::has_only_delayed(graph, &it.cause);
+    if is_only_late || all.iter().any(has_failed) {
         for it in all.iter_mut().filter(|it| it.cause.effect == Effect::Failed && !has_failed(it)) {
             it.cause.effect = Effect::Slowed;
             it.harm = if evidence.effect == Effect::Failed { 0 } else { it.harm };
@@ -261,6 +263,7 @@ fn add_hidden_phases(graph: &CallGraph, cause: &mut Cause, suspects: &[Suspect])
         let tells_slowdown = |known: &Phase| {
             let common = known.slices.start.max(phase.slices.start)..known.slices.end.min(phase.slices.end);
             (known.health, phase.health) == (Health::Saturated, Health::Slow)
+                && known.begins_in(&phase.slices)
                 && common.len() * 4 >= phase.slices.len() * 3
         };
         if !cause.phases.iter().any(|known| known.health == phase.health || tells_slowdown(known)) {

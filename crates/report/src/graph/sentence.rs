@@ -164,8 +164,13 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
-    let is_overloaded = phase.health == Health::Saturated || phase.health == Health::Down && is_rest_saturated(slices);
-    if is_overloaded && has_surge(graph, phase) {
+    // Without this, a service would seem unable to carry its usual load.
+    let is_overloaded = |surge: Range<usize>| match phase.health {
+        Health::Saturated => phase.begins_in(&surge),
+        Health::Down => phase.meets(&surge) && is_rest_saturated(slices),
+        _ => false,
+    };
+    if surges(graph).any(is_overloaded) {
         notes.push("the load had surged".to_owned());
     }
     notes.extend(peak(graph, &graph.nodes[service], phase));
@@ -225,9 +230,9 @@ fn all_instances(graph: &CallGraph, node: usize, phase: &Phase) -> u32 {
     slices.iter().map(|slice| slice.instances).fold(instances(&graph.nodes[node], slices), u32::max)
 }
 
-/// Without this, a service would seem unable to carry its usual load.
-fn has_surge(graph: &CallGraph, phase: &Phase) -> bool {
-    graph.faults.iter().any(|(words, during)| words == "surge" && phase.meets(&graph.slices_of(during)))
+/// The slices of each surge of the load.
+fn surges(graph: &CallGraph) -> impl Iterator<Item = Range<usize>> {
+    graph.faults.iter().filter(|(words, _)| words == "surge").map(|(_, during)| graph.slices_of(during))
 }
 
 /// The batch jobs that sent requests towards a service during a trouble. Nothing calls a job, so no path from users shows it.
@@ -305,7 +310,8 @@ fn notes(graph: &CallGraph, service: usize, phase: &Phase, numbers: &Numbers) ->
         && (health == Health::Slow || health == Health::Saturated && is_steadily_slow(slices, slices.len() / 2))
     {
         notes.push(format!("its work took about {}% longer", (percent - 95) / 10 * 10));
-    } else if health == Health::Saturated && graph.faults_at(service, Health::Slow).any(|(it, _)| phase.meets(&it)) {
+    } else if health == Health::Saturated && graph.faults_at(service, Health::Slow).any(|(it, _)| phase.begins_in(&it))
+    {
         // Too little of its work was done to tell by how much.
         notes.push("a fault had slowed it".to_owned());
     }
