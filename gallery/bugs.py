@@ -64,23 +64,28 @@ def shell(version: Version, commands: str, folder: Path) -> subprocess.Completed
 
 
 def install(bug: Bug, version: Version, out: Path) -> Path:
-    """Returns a folder with the bug's files and this version, which is installed unless it is there."""
+    """Returns a folder with the bug's files and this version."""
+    own = [file for file in (GALLERY / bug.name).iterdir() if file.is_file()]
+    sources = [*own, *(GALLERY / bug.name / path for path in bug.uses)]
+    return install_into(out / bug.name / version.version, version, sources)
+
+
+def install_into(folder: Path, version: Version, sources: list[Path]) -> Path:
+    """Copies the sources into a folder, and installs a version there unless it is installed."""
     if missing := [program for program in version.needs if not shutil.which(program)]:
         raise Failure(f"version {version.version} needs `{missing[0]}` in PATH: see gallery/README.md")
-    folder = out / bug.name / version.version
-    sources = [file for file in (GALLERY / bug.name).iterdir() if file.is_file()]
     # A program in Go is built from its source, so a change of that needs a new installation.
     receipt = "\n".join([version.install, *(file.read_text() for file in sources if file.suffix == ".go")])
     is_installed = (folder / RECEIPT).is_file() and (folder / RECEIPT).read_text() == receipt
     if not is_installed and folder.exists():
         shutil.rmtree(folder)
     folder.mkdir(parents=True, exist_ok=True)
-    for file in [*sources, *(GALLERY / bug.name / path for path in bug.uses)]:
+    for file in sources:
         shutil.copy(file, folder)
     if not is_installed:
         if (done := shell(version, version.install, folder)).returncode:
             said = "\n".join(done.stdout.splitlines()[-10:])
-            raise Failure(f"version {version.version} cannot be installed. Its commands in bug.toml said:\n{said}")
+            raise Failure(f"version {version.version} cannot be installed. Its commands said:\n{said}")
         (folder / RECEIPT).write_text(receipt)
     said = shell(version, version.identify, folder).stdout
     words = [word.strip('",v=') for word in said.split()]
