@@ -32,6 +32,11 @@ impl Failure<'_> {
         self.broke.as_ref()?.again.as_deref().filter(|_| self.check.class == Class::Written)
     }
 
+    /// Whether a run of a scenario broke. An answer that throws or hangs has ended none.
+    pub fn is_run(&self) -> bool {
+        self.broke.as_ref().is_some_and(|broke| broke.again.is_some() || self.check.every_order)
+    }
+
     /// Whether a case broke. Its story is prose, and that of a run has columns.
     pub fn is_case(&self) -> bool {
         self.broke.as_ref().is_some_and(|broke| self.check.cases.contains(&broke.what))

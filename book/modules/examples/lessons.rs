@@ -129,7 +129,7 @@ fn explain(folder: &Folder, failure: &Failure<'_>) -> Value {
         "name": failure.name(),
         "story": story,
         "isCase": failure.is_case(),
-        "isGuess": folder.is_guess(failure),
+        "isGuess": failure.is_run() || folder.is_guess(failure),
         "again": again,
         "look": advice.map(|advice| respell(&advice.look)),
         "hints": advice.iter().flat_map(|advice| &advice.hints).map(respell).collect::<Value>(),

@@ -101,7 +101,9 @@ export class Checks {
     if (standingOf(this.lab.name).at !== name) note(this.lab.name, { at: name, step: 0 });
     const text = story ?? t`The run was stopped, and nothing is known of it.`;
     const told = isCase || !story || /^[\w-]+\.js\b/.test(story) ? this.#finding(text) : [columns(text)];
-    const advice = look ? [labelled(isGuess ? t`A guess.` : t`Advice.`, element('p', { className: 'lab-advice' }, ...prose(look)))] : [];
+    // The lab sees only results, and another mistake may have the same one.
+    const label = isCase && name !== 'generated' ? t`The usual mistake.` : t`Advice.`;
+    const advice = look ? [labelled(isGuess ? t`A guess.` : label, element('p', { className: 'lab-advice' }, ...prose(look)))] : [];
     const list = element('ol', { className: 'lab-hints' });
     const solutions = this.#solutions(t`Give up and show the solution`);
     const more = button('', () => showHints(list.children.length + 1));

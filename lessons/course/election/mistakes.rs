@@ -110,7 +110,7 @@ mistakes! {
         case: "enough-votes",
         fails: ("two-down", "in-the-end-salaries-are-paid"),
         look: "These votes are more than half, so no other candidate can have as many. Your candidate waits for more. \
-               If two of five servers are down, it waits forever.",
+               If the others are down, it waits forever.",
         hints: [
             "How many of five servers may be down while the others elect a leader?",
             "How many votes are more than half of `servers`?",

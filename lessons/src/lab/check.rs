@@ -4,6 +4,7 @@ use super::{Chosen, Exit, Lab, Result, text};
 use crate::bridge::Defect;
 use crate::cases;
 use crate::checks::Failure;
+use crate::generated::GENERATED;
 use crate::job::Trial;
 use crate::language::Language;
 use crate::part::YOURS;
@@ -36,23 +37,14 @@ impl Lab<'_> {
         if let Some(failure) = chosen.run_checks(&mut run, passed)? {
             self.say(format!("  {} {}\n", text::bad("fail"), self.worded(&chosen, &failure.check.asks)));
             self.tell(&chosen, &failure, &page);
-            // An answer that throws or hangs has ended no run.
-            let is_run = failure.broke.as_ref().is_some_and(|broke| broke.again.is_some() || failure.check.every_order);
-            let input = is_run.then(|| chosen.find_input(&failure, &mut run)).flatten();
+            let input = failure.is_run().then(|| chosen.find_input(&failure, &mut run)).flatten();
             if let Some(input) = &input {
                 self.say(self.tr("This is the smallest input for which your answer is wrong:") + "\n");
                 self.tell(&chosen, input, &page);
             }
             // A mistake that is known by its input is more certain than one that is guessed from a property.
             let advised = input.as_ref().filter(|input| input.advice.is_some()).unwrap_or(&failure);
-            if chosen.is_guess(advised) {
-                self.say(self.tr("The lab does not know this wrong result. It guesses from the input:"));
-            } else if is_run && !advised.is_case() && advised.advice.is_some() {
-                self.say(self.tr("Several mistakes can break this. The lab guesses the most common one:"));
-            }
-            if let Some(advice) = &advised.advice {
-                self.say(text::wrap(&self.worded(&chosen, &advice.look)));
-            }
+            self.advise(&chosen, advised);
             if failure.is_case() {
                 self.tell_harm(&chosen, chosen.find_harm(&failure, run), &page);
             }
@@ -79,6 +71,19 @@ impl Lab<'_> {
         }
         self.say_next()?;
         Ok(Exit::Passed)
+    }
+
+    /// Gives the advice for a failure, and says what it rests on. Another mistake may have the same symptom.
+    fn advise(&self, chosen: &Chosen, failure: &Failure<'_>) {
+        let Some(advice) = &failure.advice else { return };
+        if chosen.is_guess(failure) {
+            self.say(self.tr("The lab does not know this wrong result. It guesses from the input:"));
+        } else if failure.is_run() {
+            self.say(self.tr("Several mistakes can break this. The lab guesses the most common one:"));
+        } else if failure.is_case() && advice.name != GENERATED {
+            self.say(self.tr("The lab sees only results, so your mistake may be elsewhere. The usual one is this:"));
+        }
+        self.say(text::wrap(&self.worded(chosen, &advice.look)));
     }
 
     /// What to do when all checks pass.

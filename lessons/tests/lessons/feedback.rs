@@ -36,6 +36,7 @@ fn a_refused_answer_is_shown_failing_beside_the_reference() {
     let place = workplace("harm");
     let (code, output, _) = lab(&place, "start rate-limiting --language python");
     assert!(code == 1 && output.contains("your answer breaks `customers-are-served`"), "{output}");
+    assert!(output.contains("your mistake may be elsewhere"), "{output}");
     let again = output.split("Run it again: faultlab lab ").nth(1).unwrap().lines().next().unwrap();
     assert_eq!(lab(&place, again).0, 1, "{again}");
     let page = fs::read_to_string(place.join("out/lab/rate-limiting/report.html")).unwrap();
