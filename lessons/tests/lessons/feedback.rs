@@ -36,7 +36,6 @@ fn a_refused_answer_is_shown_failing_beside_the_reference() {
     let place = workplace("harm");
     let (code, output, _) = lab(&place, "start rate-limiting --language python");
     assert!(code == 1 && output.contains("your answer breaks `customers-are-served`"), "{output}");
-    assert!(output.contains("your mistake may be elsewhere"), "{output}");
     let again = output.split("Run it again: faultlab lab ").nth(1).unwrap().lines().next().unwrap();
     assert_eq!(lab(&place, again).0, 1, "{again}");
     let page = fs::read_to_string(place.join("out/lab/rate-limiting/report.html")).unwrap();
@@ -135,4 +134,13 @@ fn a_number_in_place_of_none_is_told_how_to_write_none() {
     answer(&place, "replicated-log", |right| right + "\ndef elect(in_sync):\n    return -1\n");
     let (code, output, _) = lab(&place, "check replicated-log");
     assert!(code == 1 && output.contains("It must be 0 or more, or None for none"), "{output}");
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn advice_for_a_known_result_does_not_claim_to_know_the_code() {
+    let place = workplace("usual");
+    answer(&place, "quorums", |right| right + "\ndef quorum(replicas):\n    return (replicas + 1) // 2\n");
+    let (_, output, _) = lab(&place, "check quorums");
+    assert!(output.contains("your mistake may be elsewhere") && output.contains("Half of the replicas"), "{output}");
 }
