@@ -16,8 +16,8 @@ use std::ops::Range;
 pub(super) const GAP: usize = 2;
 /// An episode that fails no request matters if it lasts so long, or a third of the run.
 pub(super) const LASTING: Span = Span::from_secs(3);
-/// What fails less than one request for so many of the worst is left out.
-const MINOR: u64 = 20;
+/// What fails or holds back less than one request for so many of the worst is left out.
+pub(super) const MINOR: u64 = 20;
 /// A trouble that is so many times shorter than the worst of its service only leads into it, or out of it.
 const BRIEF: usize = 5;
 /// A short episode that no user feels matters if so many calls fail.

@@ -161,6 +161,9 @@ fn trouble(graph: &CallGraph, service: usize, phase: &Phase) -> String {
         Some(part) => vec![part],
         None => notes(graph, service, phase, &numbers),
     };
+    if matches!(phase.health, Health::Slow | Health::Network) && lacks_connections(&numbers) {
+        notes.push("its callers' pools were exhausted".to_owned());
+    }
     if matches!(phase.health, Health::Saturated | Health::Rejecting) {
         notes.extend(jobs(graph, service, phase).map(|job| format!("{job} added its own load")));
     }
@@ -314,9 +317,6 @@ fn notes(graph: &CallGraph, service: usize, phase: &Phase, numbers: &Numbers) ->
     {
         // Too little of its work was done to tell by how much.
         notes.push("a fault had slowed it".to_owned());
-    }
-    if matches!(health, Health::Slow | Health::Network) && lacks_connections(numbers) {
-        notes.push("its callers' pools were exhausted".to_owned());
     }
     if health == Health::Backlog && numbers.errors.overloaded > 0 {
         notes.push(format!("it was full, and refused {}", count(numbers.errors.overloaded, "message")));

@@ -4,7 +4,7 @@
 //! most troubles show only while callers send. So times come from the counts of the run itself and from its faults, whichever run has
 //! suggested the trouble.
 
-use super::causes::{GAP, LASTING};
+use super::causes::{GAP, LASTING, MINOR};
 use super::{CallGraph, Cause, FaultTarget, Health, Numbers, Phase};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{NodeId, Span};
@@ -21,8 +21,6 @@ const MOST_STRETCHES: usize = 6;
 const CHANCE: Span = Span::from_secs(1);
 /// A breaker lets calls through now and then. It has closed if it holds none back for so long, although callers send.
 const CLOSED: Span = Span::from_secs(5);
-/// A stretch in which callers held back less than one call for so many of the worst stretch is left out.
-const MINOR: u64 = 20;
 
 /// Gives a cause its times, and what other troubles have hidden of it.
 pub(super) fn complete(graph: &CallGraph, cause: &mut Cause) {
