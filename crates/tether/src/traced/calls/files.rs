@@ -1,6 +1,7 @@
 //! Reading, writing and closing. What happens depends on what the descriptor points to.
 
 use super::{Answer, Failure, PASS, channels, disk, interfaces, locks, poll, returns, system, timers, transfer};
+use crate::folder::lock;
 use crate::output::Output;
 use crate::traced::descriptors::{self, Channel, Target};
 use crate::traced::thread::{State, Thread, Wait};
@@ -139,6 +140,11 @@ pub(super) fn close(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     // A Unix socket may have descriptors in its queue.
     tracer.network.may_have_closed |= thread.call() != libc::SYS_close
         || matches!(tracer.descriptors.target(thread), Target::Socket(_) | Target::Channel(Channel::Unix));
+    if lock(&tracer.journal).awaits_close()
+        && let Some(file) = closed.and_then(|closed| descriptors::file(thread, closed))
+    {
+        lock(&tracer.journal).close(file.st_ino);
+    }
     tracer.descriptors.forget(thread.process, closed);
     change(tracer, thread)
 }

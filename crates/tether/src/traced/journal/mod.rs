@@ -73,6 +73,8 @@ struct Change {
     text: String,
     edit: Edit,
     is_durable: bool,
+    /// ext4 writes its data with the first commit after this number.
+    flushed_at: Option<u64>,
 }
 
 /// What a sync makes durable.
@@ -112,6 +114,8 @@ pub(crate) struct Journal {
     /// Syncs that the disk has confirmed and not carried out.
     faked: Vec<Sync>,
     mappings: BTreeMap<FileId, Mapping>,
+    /// The files that were cut to nothing, and have not been written and closed since.
+    emptied: BTreeSet<FileId>,
 }
 
 impl Journal {
@@ -191,8 +195,28 @@ impl Journal {
         if let Some(mapping) = edit.file().and_then(|file| self.mappings.get_mut(&file)) {
             mapping.refresh()?;
         }
+        if let Edit::Resize { file, new_size: 0, .. } = edit {
+            self.emptied.insert(file);
+        }
         self.push(text, edit);
         Ok(())
+    }
+
+    /// Whether [`Self::close`] may change anything.
+    pub(super) fn awaits_close(&self) -> bool {
+        !self.emptied.is_empty()
+    }
+
+    /// `auto_da_alloc`: ext4 writes a file out when it is closed, if that has been emptied and written anew.
+    pub(super) fn close(&mut self, inode: u64) {
+        let Some(file) = self.ids.get(&inode).copied().filter(|file| self.emptied.contains(file)) else { return };
+        let is_write = |change: &&mut Change| matches!(change.edit, Edit::Write { file: own, .. } if own == file);
+        for change in self.changes.iter_mut().filter(is_write).filter(|change| change.flushed_at.is_none()) {
+            change.flushed_at = Some(self.next_change);
+            self.emptied.remove(&file);
+        }
+        // This tells the syncs that begin from now on from the earlier ones.
+        self.next_change += 1;
     }
 
     fn push(&mut self, text: String, edit: Edit) {
@@ -201,7 +225,7 @@ impl Journal {
         for owner in edit.owners() {
             self.dirty.entry(owner).or_default().insert(number);
         }
-        self.changes.push_back(Change { number, time: self.now, text, edit, is_durable: false });
+        self.changes.push_back(Change { number, time: self.now, text, edit, is_durable: false, flushed_at: None });
     }
 
     fn index_of(&self, number: u64) -> Option<usize> {

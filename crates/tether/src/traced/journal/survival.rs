@@ -38,8 +38,10 @@ impl Fate {
 /// The fate of each change. ext4 has `committed` the names and sizes that changed before this number.
 pub(super) fn fates(changes: &[Change], committed: u64, failure: &PowerFailure) -> Vec<Fate> {
     let is_ext4 = failure.file_system == FileSystem::Ext4;
-    let is_safe =
-        |change: &Change| change.is_durable || is_ext4 && is_metadata(&change.edit) && change.number < committed;
+    let is_safe = |change: &Change| {
+        let journaled = if is_metadata(&change.edit) { Some(change.number) } else { change.flushed_at };
+        change.is_durable || is_ext4 && journaled.is_some_and(|number| number < committed)
+    };
     let open: Vec<usize> = (0..changes.len()).filter(|index| !is_safe(&changes[*index])).collect();
     let mut fates = vec![Fate::Kept; changes.len()];
     for (index, is_kept) in open.iter().zip((failure.survivors)(open.len())) {
@@ -62,8 +64,9 @@ fn is_metadata(edit: &Edit) -> bool {
 fn tear(edit: &Edit, file_system: FileSystem) -> Fate {
     let Edit::Write { offset, length, size, .. } = *edit else { return Fate::Lost };
     let middle = offset + length / 2;
-    // The end of a file may lie anywhere in a page, so any append can be cut. Bytes in place change sector by sector.
-    let end = if file_system == FileSystem::Ext4 && offset < size { middle.next_multiple_of(SECTOR) } else { middle };
+    // ext4 cuts a write only between sectors. After other data an append would lie at another place of its sector, so it is cut anywhere.
+    let has_fixed_place = offset < size || offset == 0;
+    let end = if file_system == FileSystem::Ext4 && has_fixed_place { middle.next_multiple_of(SECTOR) } else { middle };
     if offset < end && end < offset + length { Fate::Torn(end - offset) } else { Fate::Lost }
 }
 

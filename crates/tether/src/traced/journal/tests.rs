@@ -54,6 +54,7 @@ fn carry_out(journal: &mut Journal, folder: &Path, command: &str) -> io::Result<
             journal.watch(&path, words[1].into())?;
             return open()?.write_all_at(text.as_bytes(), offset.parse().unwrap());
         }
+        ["close", _] => return path.metadata().map(|file| journal.close(file.ino())),
         ["wait", seconds] => return journal.advance_to(seconds.parse::<u64>().unwrap() * 1_000_000_000),
         [verb, _] => {
             let sync = journal.begin_sync(old.map_or(Scope::Everything, Scope::File))?;
@@ -105,8 +106,12 @@ fn each_file_system_keeps_what_it_promises() {
         ("write old 2 ab, write old 4 cd", "01", "old=v1__cd", "old=v1"),
         ("write old 0 a, write old 1 b", "01", "old=vb", "old=vb"),
         ("write old 2 ab", "~", "old=v1a", "old=v1a"),
+        ("create new, fsync ., write new 0 head", "~", "new=he old=v1", "new= old=v1"),
         ("write old 0 ab", "~", "old=a1", "old=v1"),
         ("resize old 0, write old 0 v2", "1", "old=", "old="),
+        ("resize old 0, write old 0 v2, close old, fsync .", "1", "old=", "old=v2"),
+        ("resize old 0, write old 0 v2, fsync ., close old", "", "old=v1", "old="),
+        ("write old 2 ab, close old, fsync .", "", "old=v1", "old=v1"),
         ("write old 2 ab, wait 29, write old 4 cd, wait 30", "", "old=v1ab", "old=v1ab"),
         ("map old 0 a, fsync old, map old 1 b", "", "old=a1", "old=a1"),
         ("write old 2 ab, fail old, fsync old", "1", "old=v1", "old=v1"),
