@@ -4,6 +4,7 @@
 use super::programs::{FIXTURES, PYTHON, says};
 use super::support::code::{BAD_INPUT, PASSED, UNKNOWN, VIOLATED};
 use super::support::{Place, Ran};
+use std::collections::BTreeSet;
 
 /// A place with the scenario `s.toml`. In it `APP` runs one of the programs of `application.py`.
 fn place(test: &str, more: &str) -> Place {
@@ -120,6 +121,38 @@ fn each_fault_reaches_the_process_and_its_peer_as_in_linux() {
         run(&place).exits(PASSED);
         tells(&place, "s/story.txt", story);
     }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_suspended_program_gets_connections_and_reads_them_in_any_order() {
+    let under = |fault: &str| {
+        let more = "config.services.ledger.command = 'APP serve threads'";
+        place("APP queue_up", &format!("{more}\nfault = [{{ at = '1s', for = '2s', {fault} = 'ledger' }}]"))
+    };
+    let suspended = under("suspend");
+    let order = |seed: u32| {
+        suspended.run(&["run", "s.toml", "--no-page", "--seed", &seed.to_string()]).exits(PASSED);
+        tells(&suspended, "s/story.txt", &["1.000  ledger is suspended", "3.000  ledger goes on", "booked"]);
+        suspended.read("out/process/s/nodes.log").contains("order: first second")
+    };
+    assert_eq!((1..=12).map(order).collect::<BTreeSet<_>>().len(), 2);
+    says(&run(&under("pause")).exits(VIOLATED), "TimeoutError");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_suspension_ends_with_its_process_and_takes_none_of_the_time_to_get_ready() {
+    let faults = "fault = [{ at = '1s', for = '4s', suspend = 'ledger' }, { at = '2s', kill = 'ledger' }]";
+    let killed = place("APP hold", faults);
+    run(&killed).exits(PASSED);
+    tells(&killed, "s/story.txt", &["is suspended", "2.100  ledger starts again", "2.100  ledger logs: sees"]);
+
+    let late = "config.services.ledger.command = 'sleep 0.5; APP serve'\nconfig.ready_within = '1s'";
+    run(&place("APP say done", &format!("{late}\nfault = [{{ at = '100ms', for = '2s', suspend = 'ledger' }}]")))
+        .exits(PASSED);
+    let endless = place("APP hold", "fault = [{ at = '1s', suspend = 'ledger' }]");
+    says(&run(&endless).exits(BAD_INPUT), "this fault does not say how long it lasts");
 }
 
 #[test]

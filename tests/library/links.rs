@@ -154,7 +154,7 @@ fn every_fault_has_a_scenario_that_shows_it() {
     // Only real programs have the faults of processes. `tests/cli/applications.rs` runs this scenario.
     let of_programs = include_str!("../../examples/servers/redis_restarts.toml");
     let is_shown = |kind: &&str| of_programs.split_whitespace().any(|word| word == *kind);
-    shown.extend(["terminate", "kill", "reset", "corrupt_file"].into_iter().filter(is_shown));
+    shown.extend(["terminate", "kill", "suspend", "reset", "corrupt_file"].into_iter().filter(is_shown));
     let known: Vec<String> = scenario::faults().into_iter().map(|fault| fault.name).collect();
     let missing: Vec<_> = known.iter().filter(|name| !shown.contains(name.as_str())).collect();
     assert!(missing.is_empty(), "no scenario shows {missing:?}");

@@ -65,6 +65,10 @@ pub enum Event {
     DiskFull(bool),
     /// The first process gets `SIGTERM`.
     Terminate,
+    /// No thread runs from now on. The kernel still accepts connections and takes their bytes.
+    Suspend,
+    /// The threads go on.
+    Resume,
 }
 
 /// What one socket tells another. The host must deliver the packets of a connection once and in order.

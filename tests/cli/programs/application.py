@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 import traceback
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler, HTTPServer, ThreadingHTTPServer
 from pathlib import Path
 from urllib.request import Request, urlopen
 
@@ -48,7 +48,7 @@ def serve(*options):
     print("sees", *sorted(os.listdir()), "as", os.getuid(), "in", os.getcwd())
     if "stubborn" in options:
         signal.signal(signal.SIGTERM, lambda *_: print("ignores SIGTERM"))
-    server = HTTPServer(("", 80), Ledger)
+    server = (ThreadingHTTPServer if "threads" in options else HTTPServer)(("", 80), Ledger)
     if "once" in options and os.path.exists("ledger"):
         time.sleep(1000)
     if "tires" in options:
@@ -147,6 +147,20 @@ def hold():
             return urlopen("http://ledger/", timeout=1)
         except OSError:
             time.sleep(0.5)
+
+
+def queue_up():
+    """Sends two requests on new connections after a second and a half, and only then waits for their answers."""
+    time.sleep(1.5)
+    connections = []
+    for name in "first", "second":
+        connections.append(socket.create_connection(("ledger", 80), timeout=0.2))
+        connections[-1].sendall(f"POST /{name} HTTP/1.0\r\n\r\n".encode())
+        time.sleep(0.1)
+    for connection in connections:
+        connection.settimeout(None)
+        connection.recv(99)
+    print("order:", *urlopen("http://ledger/").read().decode().split())
 
 
 def lose_one():

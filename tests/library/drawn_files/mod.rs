@@ -46,7 +46,7 @@ fn a_drawn_file_repeats_exactly() {
 #[ignore = "long"]
 fn drawn_files_have_every_setting_that_their_pattern_allows() {
     let of_real_programs = "corrupt_file corrupt_file.damage corrupt_file.file corrupt_file.who grace kill peer port reset \
-        terminate upon.bytes upon.call upon.file upon.log";
+        suspend terminate upon.bytes upon.call upon.file upon.log";
     let mut refused = BTreeSet::from_iter(of_real_programs.split(' ').map(|key| format!("fault.[].{key}")));
     // The outbox shares its table of deals with the saga, and refuses this kind.
     refused.insert("outbox: workload.deals.surety".to_owned());

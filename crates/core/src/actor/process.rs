@@ -24,6 +24,8 @@ pub enum ProcessFault {
         /// Whether the file is cut short. Otherwise one bit flips.
         truncates: bool,
     },
+    /// It stands still until the fault ends, as after `SIGSTOP`.
+    Suspend,
 }
 
 impl ProcessFault {
@@ -34,6 +36,7 @@ impl ProcessFault {
             Self::Kill => "kill",
             Self::Reset { .. } => "reset",
             Self::CorruptFile { .. } => "corrupt_file",
+            Self::Suspend => "suspend",
         }
     }
 
@@ -48,6 +51,7 @@ impl ProcessFault {
             }
             Self::CorruptFile { file, truncates: true } => format!("cut {file} short on {whom}"),
             Self::CorruptFile { file, truncates: false } => format!("flip a bit of {file} on {whom}"),
+            Self::Suspend => format!("suspend {whom}"),
         }
     }
 }
@@ -62,6 +66,8 @@ pub enum FaultNews {
         lasts: bool,
     },
     Ends,
+    /// The end of a suspension.
+    Resumes,
 }
 
 /// Something that a program does, and a fault waits for.

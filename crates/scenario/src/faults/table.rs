@@ -89,6 +89,9 @@ pub struct FaultTable {
     /// Real programs that get SIGKILL. Their files stay, also what was not synced, and their connections are reset. They start again
     /// after 100 ms, and not before the end of `for`. Only for the pattern `process`.
     pub kill: Option<Selector>,
+    /// Real programs that stand still until the end of `for`, as after SIGSTOP or in a long garbage collection. Unlike in a `pause`,
+    /// their kernel still accepts connections and takes their bytes. Only for the pattern `process`.
+    pub suspend: Option<Selector>,
     /// Real programs whose open connections are reset, as by a proxy or a firewall. Only for the pattern `process`.
     pub reset: Option<Selector>,
     /// With `reset`: only the connections with this service or node. Default: those with any.
@@ -174,6 +177,7 @@ kinds! {
     crash: nodes::CRASH,
     terminate: processes::TERMINATE,
     kill: processes::KILL,
+    suspend: processes::SUSPEND,
     reset: processes::RESET,
     corrupt_file: processes::CORRUPT_FILE,
     pause: nodes::PAUSE,

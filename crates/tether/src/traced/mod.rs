@@ -162,7 +162,7 @@ impl Tracer {
         lock(&self.journal).advance_to(now)?;
         for event in std::mem::take(&mut self.events) {
             match event {
-                Event::Packet(packet) => self.network.incoming.push_back(packet),
+                Event::Packet(packet) => self.network.take(packet),
                 Event::Synced(number) => {
                     let is_durable = lock(&self.journal).end_sync(number);
                     self.end_sync(number, is_durable);
@@ -177,6 +177,8 @@ impl Tracer {
                 }
                 Event::DiskFull(is_full) => self.is_disk_full = is_full,
                 Event::Terminate => self.terminate(),
+                Event::Suspend => self.network.suspend(),
+                Event::Resume => self.network.resume(),
             }
         }
         Ok(())
@@ -206,6 +208,9 @@ impl Tracer {
             self.fire_timers(now);
             self.wake_signalled();
             self.files_changed |= self.network.work(&self.private)?;
+            if self.network.is_suspended() {
+                return Ok(None);
+            }
             if self.input.feed() && self.wake(usize::MAX, Resume::Answer, |_, wait| wait == Wait::Input) == 0 {
                 self.files_changed = true;
             }
@@ -226,7 +231,7 @@ impl Tracer {
                 self.turn(thread)?;
                 continue;
             }
-            if self.network.release() {
+            if self.network.release() || self.network.release_connection() {
                 continue;
             }
             let timers = self.timers.iter().filter_map(calls::Timer::due);

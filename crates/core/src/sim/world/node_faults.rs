@@ -2,7 +2,7 @@
 //! what happens at once, to events that are under way.
 
 use super::{Event, World};
-use crate::actor::{FaultNews, Input, Protocol};
+use crate::actor::{FaultNews, Input, ProcessFault, Protocol};
 use crate::engine::distribution::Distribution;
 use crate::engine::random::{Domain, Draws};
 use crate::engine::trace::{Impairment, RecordId, RecordKind};
@@ -59,6 +59,7 @@ impl<P: Protocol> World<P> {
                 self.bring_up(node, delay, cause);
             }
             NodeFault::Stall => self.continue_sync(node),
+            NodeFault::Process(ProcessFault::Suspend) => self.tell_process(node, FaultNews::Resumes, cause),
             NodeFault::Process(_) if self.lasts(fault) => self.tell_process(node, FaultNews::Ends, cause),
             NodeFault::ClockStep(by) => self.step_clock(node, by.back(), cause),
             NodeFault::ClockDrift(_) => self.change_drift(node),

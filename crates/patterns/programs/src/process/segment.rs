@@ -48,6 +48,7 @@ impl Signal {
             Self::Synced(_) => "synced",
             Self::Fault(FaultNews::Begins { fault, .. }) => fault.word(),
             Self::Fault(FaultNews::Ends) => "may_start",
+            Self::Fault(FaultNews::Resumes) => "resume",
             Self::Segment(segment) => match segment.content {
                 None => "tcp_ack",
                 Some(Content::Open) => "tcp_open",

@@ -1,4 +1,4 @@
-//! Processes that are told to end or are killed, and their connections and files. Only nodes that run real programs have these.
+//! Processes that are told to end, killed or suspended, and their connections and files. Only nodes that run real programs have these.
 
 use super::{Drawn, FaultKind, Tables, Whom, Wrong, at_nodes, fits, no_problems, nodes_in};
 use crate::faults::table::FaultTable;
@@ -35,6 +35,20 @@ pub(crate) static KILL: FaultKind = FaultKind {
     harms: true,
     action: |fault| Some(of_processes(fault.kill.as_ref()?, ProcessFault::Kill)),
     problems: no_problems,
+    misfit: fits,
+    drawn: Drawn::ForPrograms,
+};
+
+pub(crate) static SUSPEND: FaultKind = FaultKind {
+    name: "suspend",
+    whom: nodes_in!(suspend),
+    harms: true,
+    action: |fault| Some(of_processes(fault.suspend.as_ref()?, ProcessFault::Suspend)),
+    problems: |fault, _| {
+        let is_endless = fault.suspend.is_some() && fault.lasts.is_none();
+        let problem = ("suspend", "this fault does not say how long it lasts".into(), "add such as for = \"2s\"");
+        is_endless.then_some(problem).into_iter().collect()
+    },
     misfit: fits,
     drawn: Drawn::ForPrograms,
 };

@@ -76,6 +76,8 @@ pub enum Kind {
     UnlinkCrash,
     /// A real program is paused at the moment when it has sent something, so in the middle of its work.
     PauseUpon,
+    /// Real programs stand still as after SIGSTOP, while their kernel goes on.
+    Suspend,
 }
 
 /// The longest restart.
@@ -92,7 +94,7 @@ impl Kind {
 
     pub(crate) fn needs_programs(self) -> bool {
         use Kind::*;
-        matches!(self, Terminate | Kill | KillUpon | Reset | SyncCrash | UnlinkCrash | PauseUpon)
+        matches!(self, Terminate | Kill | KillUpon | Reset | SyncCrash | UnlinkCrash | PauseUpon | Suspend)
     }
 
     /// The fault, and when it is over. `messages` are the kinds of messages.
@@ -150,6 +152,7 @@ impl Kind {
             }
             Self::Terminate => fault.terminate = Some(who),
             Self::Kill => fault.kill = Some(who),
+            Self::Suspend => fault.suspend = Some(who),
             Self::Reset => {
                 fault.reset = Some(who);
                 fault.lasts = None;

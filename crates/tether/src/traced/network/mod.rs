@@ -10,6 +10,7 @@ mod splits;
 mod tcp;
 #[cfg(test)]
 mod tests;
+mod unread;
 
 pub(super) use tcp::{PLUG, Phase, Stream};
 
@@ -80,8 +81,9 @@ pub(super) struct Network {
     /// The connections that are to be opened when their listener has room.
     overflow: VecDeque<Packet>,
     /// Packets from the host, which may be split before they arrive.
-    pub(super) incoming: VecDeque<Packet>,
+    incoming: VecDeque<Packet>,
     splits: splits::Splits,
+    unread: unread::Unread,
     /// Packets for this machine, and for others.
     pub(super) arrived: VecDeque<Packet>,
     pub(super) sent: Vec<Packet>,
@@ -110,6 +112,7 @@ impl Network {
             overflow: VecDeque::new(),
             incoming: VecDeque::new(),
             splits: splits::Splits::new(machine.splits_per_million, random),
+            unread: unread::Unread::new(random),
             arrived: VecDeque::new(),
             sent: Vec::new(),
             door,

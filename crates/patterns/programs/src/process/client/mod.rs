@@ -170,6 +170,7 @@ struct Running {
     socket: Socket,
     client: Pin<Box<dyn Future<Output = ()> + Send>>,
     is_terminated: bool,
+    is_suspended: bool,
 }
 
 /// Starts the client of a driver's node.
@@ -194,7 +195,7 @@ pub(super) fn start(settings: &Settings, plan: &Plan, node: NodeId, seed: u64) -
 
 /// A program that does this work with this socket, and then ends.
 pub(super) fn running(socket: Socket, work: impl Future<Output = ()> + Send + 'static) -> Box<dyn Program> {
-    Box::new(Running { socket, client: Box::pin(work), is_terminated: false })
+    Box::new(Running { socket, client: Box::pin(work), is_terminated: false, is_suspended: false })
 }
 
 impl Program for Running {
@@ -203,6 +204,9 @@ impl Program for Running {
             return Trouble::Ended("signal: SIGTERM".into()).into();
         }
         self.socket.begin_step(clocks.steady, line);
+        if self.is_suspended {
+            return Step::default();
+        }
         let has_ended = self.client.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready();
         let mut step = self.socket.end_step();
         step.trouble = has_ended.then(|| Trouble::Ended(SUCCESS.into()));
@@ -213,6 +217,8 @@ impl Program for Running {
         match event {
             Event::Packet(packet) => self.socket.deliver(packet),
             Event::Terminate => self.is_terminated = true,
+            Event::Suspend => self.is_suspended = true,
+            Event::Resume => self.is_suspended = false,
             _ => {}
         }
     }

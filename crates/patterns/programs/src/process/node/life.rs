@@ -70,6 +70,11 @@ pub(in super::super) struct Life {
     has_settled: bool,
     /// Its ends without such a reason.
     pub(in super::super) exits: Vec<Exit>,
+    /// How many faults `suspend` are under way, and whether they have met this process and not an earlier one.
+    suspensions: u32,
+    pub(super) is_suspended: bool,
+    /// Whether it has lost some of its time to get ready that way.
+    was_suspended: bool,
 }
 
 /// When and how a program has ended, and how long it had run.
@@ -291,6 +296,8 @@ impl Remote {
         life.listens.clear();
         life.has_said_ready = false;
         life.is_ready = false;
+        life.is_suspended = false;
+        life.was_suspended = false;
         if life.is_excused {
             life.unready_since = None;
         }
@@ -324,6 +331,32 @@ impl Remote {
         }
     }
 
+    fn suspend(&mut self, ctx: &mut Context<Msg>) {
+        self.life.suspensions += 1;
+        if self.life.phase != Phase::Running {
+            self.seat.note(self.node, clocks(ctx), &|_| "has no process to suspend".into());
+        } else if !std::mem::replace(&mut self.life.is_suspended, true) {
+            self.life.was_suspended = true;
+            self.step(None, vec![Event::Suspend], ctx);
+        }
+    }
+
+    fn resume(&mut self, ctx: &mut Context<Msg>) {
+        self.life.suspensions = self.life.suspensions.saturating_sub(1);
+        if self.life.suspensions == 0 && std::mem::take(&mut self.life.is_suspended) {
+            self.step(None, vec![Event::Resume], ctx);
+        }
+    }
+
+    /// Its time to get ready is over.
+    pub(super) fn on_timeout(&mut self, ctx: &mut Context<Msg>) {
+        if std::mem::replace(&mut self.life.was_suspended, self.life.is_suspended) {
+            ctx.arm(Timer::Timeout, self.setup_timeout());
+        } else if let Some(stop) = self.unready(Some(self.setup_timeout())) {
+            self.stop(stop);
+        }
+    }
+
     /// The test must make room for the final check.
     pub(super) fn end_test(&mut self, ctx: &mut Context<Msg>) {
         if self.life.phase == Phase::Waiting {
@@ -344,12 +377,22 @@ impl Remote {
     }
 
     pub(super) fn on_fault(&mut self, news: &FaultNews, ctx: &mut Context<Msg>) {
-        let FaultNews::Begins { fault, lasts } = news else {
-            // A power failure may have come between the beginning and the end.
-            self.life.holds = self.life.holds.saturating_sub(1);
-            return self.launch_if_free(ctx);
-        };
-        self.life.holds += u32::from(*lasts);
+        match news {
+            FaultNews::Begins { fault: ProcessFault::Suspend, .. } => self.suspend(ctx),
+            FaultNews::Resumes => self.resume(ctx),
+            FaultNews::Begins { fault, lasts } => {
+                self.life.holds += u32::from(*lasts);
+                self.begin_fault(fault, ctx);
+            }
+            FaultNews::Ends => {
+                // A power failure may have come between the beginning and the end.
+                self.life.holds = self.life.holds.saturating_sub(1);
+                self.launch_if_free(ctx);
+            }
+        }
+    }
+
+    fn begin_fault(&mut self, fault: &ProcessFault, ctx: &mut Context<Msg>) {
         match fault {
             ProcessFault::Kill => self.kill("gets SIGKILL", ctx),
             ProcessFault::Terminate(grace) => self.terminate(*grace, ctx),

@@ -244,11 +244,7 @@ impl Actor<Msg> for Remote {
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         self.seat.forget_steps();
         match timer {
-            Timer::Timeout => {
-                if let Some(stop) = self.unready(Some(self.setup_timeout())) {
-                    self.stop(stop);
-                }
-            }
+            Timer::Timeout => self.on_timeout(ctx),
             Timer::Transport => {
                 let packets = self.transport.on_timer(ctx);
                 self.deliver_packets(packets, ctx);
@@ -289,8 +285,10 @@ impl Actor<Msg> for Remote {
     }
 
     fn describe(&self, _: &Disk, sheet: &mut StateLines) {
-        let Life { phase, is_ready, after, exits, .. } = &self.life;
-        sheet.line("program", (phase, is_ready, after, self.awaited), |words| match (phase, self.awaited) {
+        let Life { phase, is_ready, is_suspended, after, exits, .. } = &self.life;
+        let state = (phase, is_ready, is_suspended, after, self.awaited);
+        sheet.line("program", state, |words| match (phase, self.awaited) {
+            _ if *is_suspended => words.text("suspended"),
             (_, Some((kind, _))) => words.text("has not answered ").text(kind),
             (Phase::Over, _) => words.text("has ended"),
             (Phase::Waiting, _) => match after.first() {

@@ -17,7 +17,7 @@ pub(super) type Overlaps = BTreeSet<[&'static str; 2]>;
 
 pub(super) fn of(document: &Document) -> Overlaps {
     let stretch = |fault: &Value| {
-        let mut kinds = troubles::kinds().chain(["terminate", "kill", "reset", "corrupt_file"]);
+        let mut kinds = troubles::kinds().chain(["terminate", "kill", "suspend", "reset", "corrupt_file"]);
         let at = span(fault, "at")?;
         let wait = fault.get("upon").and_then(|upon| span(upon, "within")).unwrap_or_default();
         let last = span(fault, "until").unwrap_or(at) + wait;

@@ -32,7 +32,7 @@ const CLOCKS: Unsupported = Unsupported {
 
 const PROCESSES: Unsupported = Unsupported {
     section: "",
-    faults: &["terminate", "kill", "kill_upon", "reset", "sync_crash", "unlink_crash", "pause_upon"],
+    faults: &["terminate", "kill", "kill_upon", "suspend", "reset", "sync_crash", "unlink_crash", "pause_upon"],
     message: "this fault needs simulated time",
     help: "use `crash`, which kills the program and keeps its folder, or choose time = \"simulated\"",
 };

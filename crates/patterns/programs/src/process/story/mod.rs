@@ -208,6 +208,8 @@ impl Story {
                     self.ending.extend(node);
                     "gets SIGTERM"
                 }
+                Event::Suspend => "is suspended",
+                Event::Resume => "goes on, and reads its connections in any order",
                 Event::SyncFailed(_) => "gets EIO from a sync, and the data is gone",
                 _ => continue,
             };

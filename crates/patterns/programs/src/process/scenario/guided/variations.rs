@@ -12,7 +12,8 @@ use toml::{Table, Value};
 const MOST_FAULTS: usize = 8;
 
 /// The faults whose value is their target.
-const TARGETED: [&str; 8] = ["crash", "kill", "terminate", "pause", "reset", "stall", "disk_full", "disk_error"];
+const TARGETED: [&str; 9] =
+    ["crash", "kill", "terminate", "pause", "suspend", "reset", "stall", "disk_full", "disk_error"];
 
 type Run<'a> = (&'a Plan, &'a Observation);
 
