@@ -138,6 +138,18 @@ fn wrong_settings_of_servers_are_refused_with_their_line() {
 
 #[test]
 #[ignore = "needs Python 3 and Redis"]
+fn settings_without_effect_get_a_warning() {
+    let place = Place::new();
+    let usual = on_examples(&place, "run @redis.toml# --no-files").exits(PASSED);
+    assert!(!usual.out.contains("no effect"), "{}", usual.out);
+    let misspelt = "run @redis.toml# --no-files --set config.files.setting=x --set workload.keys=16";
+    let warned = on_examples(&place, misspelt).exits(PASSED);
+    says(&warned, "no program opened the file `setting` of [config.files]");
+    says(&warned, "`keys` in [workload] has no effect");
+}
+
+#[test]
+#[ignore = "needs Python 3 and Redis"]
 fn redis_loses_a_write_unless_it_syncs_and_the_run_replays() {
     let place = Place::new();
     says(

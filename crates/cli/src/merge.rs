@@ -111,7 +111,9 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
     let unexplained = |cause: &str| {
         if tally.verdicts().failed > 0 {
-            output::note(&format!("{cause}, so the failures cannot be explained"));
+            output::note(&format!(
+                "{cause}, so the failures cannot be explained, and the commands below may not repeat them"
+            ));
         }
         Explanation::default()
     };

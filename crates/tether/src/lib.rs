@@ -82,6 +82,9 @@ pub struct Step {
     /// What it has asked of its simulated disk.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub disk: Vec<DiskRequest>,
+    /// The [watched files](Machine::watched_files) that it has opened.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub opened: Vec<String>,
     /// When it needs a step even without input, by its monotonic clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wake: Option<u64>,

@@ -26,6 +26,8 @@ pub struct Machine {
     pub splits_per_million: u32,
     /// How many process ids count as used. The program gets the next ones.
     pub used_ids: u64,
+    /// Names of files. A step reports each when the program first opens a file of that name.
+    pub watched_files: Vec<String>,
 }
 
 impl Machine {
@@ -44,6 +46,7 @@ impl Default for Machine {
             yields_after_logs: false,
             splits_per_million: 0,
             used_ids: 0,
+            watched_files: Vec::new(),
         }
     }
 }

@@ -180,6 +180,7 @@ impl Machines {
         machine.has_disk = config.has_disk();
         machine.logs_output = !own.job.speaks_json();
         machine.splits_per_million = config.split_writes.map_or(0, |share| share.as_ppm());
+        machine.watched_files = config.files.keys().cloned().collect();
         let files = config.files.iter().chain(&own.files).map(fill_value).collect();
         Start {
             launch: launch(&own.command),

@@ -155,6 +155,10 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_creat => libc::O_WRONLY | libc::O_CREAT | libc::O_TRUNC,
         _ => thread.arguments()[index + 1] as i32,
     };
+    if !tracer.machine.watched_files.is_empty() {
+        let path = text(thread, index)?;
+        tracer.output.step.opened.extend(tracer.machine.watched_files.extract_if(.., |name| path.ends_with(&name)));
+    }
     let is_fifo = |path: &Path| path.metadata().is_ok_and(|file| file.file_type().is_fifo());
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
         let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);

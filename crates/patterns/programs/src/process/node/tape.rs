@@ -230,6 +230,11 @@ impl Tape {
         Some((NodeId(node), log.skip_while(|line| !is_first(line)).take(most).map(|line| excerpt(line)).collect()))
     }
 
+    /// Whether a program has opened this file of `[config.files]`.
+    pub(in super::super) fn has_opened(&self, name: &String) -> bool {
+        lock(&self.entries).iter().any(|entry| entry.step.opened.contains(name))
+    }
+
     /// Each warning once, whatever its path, with the first node that caused it and the last line that this node had logged by then.
     pub(in super::super) fn warnings(&self) -> Vec<String> {
         let entries = lock(&self.entries);

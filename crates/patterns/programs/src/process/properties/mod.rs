@@ -19,6 +19,7 @@ mod runners;
 mod source_code;
 mod statements;
 mod traffic;
+mod unused;
 mod witness;
 mod wording;
 
@@ -192,6 +193,7 @@ impl Monitor<Msg> for Conduct {
         let mut warnings = session.tape.warnings();
         warnings
             .extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
+        warnings.extend(unused::warnings(session));
         warnings.extend(world.ids().find_map(|node| stray(world, node)));
         warnings.extend(
             services(world).filter(|_| session.stopped().is_none()).filter_map(|(node, it)| restarts(world, node, it)),
