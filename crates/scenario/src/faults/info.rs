@@ -196,7 +196,7 @@ mod tests {
     fn every_kind_of_a_nemesis_is_described() {
         let (settings, kinds) = nemesis();
         assert!(settings.iter().any(|setting| setting.name == "keep_majority" && !setting.about.is_empty()));
-        assert_eq!(kinds.len(), 28);
+        assert_eq!(kinds.len(), 29);
         let phase = settings.iter().find(|setting| setting.name == "phase").unwrap();
         assert!(
             phase.written.starts_with("tables, each with") && phase.written.contains("`kinds`"),

@@ -235,7 +235,8 @@ impl JsonSchema for Expect {
     }
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        let span = generator.subschema_for::<Span>();
+        let mut span = generator.subschema_for::<Span>();
+        span.insert("description".into(), "How long after the last fault an operation must have completed".into());
         let settle = generator.subschema_for::<SettleTable>();
         json_schema!({
             "description": "What must hold. A pattern's own properties always must, unless `violates` or `ignores` names them.",

@@ -56,7 +56,7 @@ faultlab_kit::settings! {
         watchdog: bool = true, sweep [true, false];
         /// How long a client works before it checks that its lock is still valid.
         work: SpanRange = SHORT_WORK, sweep [SHORT_WORK, LONG_WORK];
-        /// How long it takes from that check until its write takes effect. No real client achieves 0.
+        /// How long it takes from the last check of a lock until the write takes effect. No real client achieves 0.
         gap: Span = Span::ZERO;
         /// How long a client waits for the servers to grant the lock.
         timeout: Span = Span::from_millis(50), from Span::from_millis(1), sweep [50, 200].map(Span::from_millis);

@@ -63,7 +63,7 @@ faultlab_kit::settings! {
         backdate: Span = Span::from_secs(120), to CENTURY, sweep [Span::ZERO, Span::from_secs(120)];
         /// How long a root is valid.
         root_lifetime: Span = DAY.times(3_650), to CENTURY, sweep [3, 6, 60].map(Span::from_secs);
-        /// How the authority replaces it: "never", "replace", "overlap" or "staged".
+        /// How the authority replaces its root: "never", "replace", "overlap" or "staged".
         rotation: Rotation = Rotation::Staged;
         /// After which share of a root's lifetime the authority makes the next one.
         rotate_at: Share = percent(80), from percent(1), to percent(99), sweep [percent(50), percent(70)];

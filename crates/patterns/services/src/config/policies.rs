@@ -312,7 +312,7 @@ impl Short for Ejection {
 brief_settings! {
     /// How often something is let through.
     pub struct Limit, as in "\"100/s\" or { rate = \"100/s\", burst = 10 }" {
-        /// So often in the long run.
+        /// The rate that is let through in the long run.
         rate: Rate = Rate::per_second(100);
         /// So many at once. In a leaky bucket so many may wait.
         burst: u32 = 10;

@@ -70,7 +70,7 @@ brief_settings! {
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct OnCall {
-    /// What they have: "metrics", "logs" and "traces".
+    /// What the engineers on call can look at: "metrics", "logs" and "traces".
     pub signals: Vec<Signal>,
     /// How long it takes to look at a dashboard, the log of a service or a trace.
     pub look: Span,

@@ -43,7 +43,7 @@ faultlab_kit::settings! {
         /// With "commit-then-publish": the time between the commit and the sending of the event.
         publish_delay: Span = Span::from_millis(1);
         /// How long to wait for an answer before a message is repeated: by a relay to the broker, by the broker to a consumer, by an
-        /// application to its bank. Debezium and most relays poll at such a rate.
+        /// application to its bank.
         retry_interval: Span = Span::from_millis(500), from Span::from_millis(1);
         /// How often tables are scanned for messages to repeat. This delay adds to `retry_interval`.
         scan_interval: SpanRange = SpanRange::new(Span::from_millis(100), Span::from_millis(200)), from Span::from_millis(1).into();
