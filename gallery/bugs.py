@@ -10,6 +10,7 @@ from typing import Any
 GALLERY = Path(__file__).resolve().parent
 # It has the commands with which a folder was installed, and is written when they have succeeded.
 RECEIPT = "installed.txt"
+PACKAGES: dict[str, dict[str, Any]] = tomllib.loads((GALLERY / "packages.toml").read_text(encoding="utf-8"))
 
 
 class Failure(Exception):
@@ -39,6 +40,14 @@ class Bug:
     mended: Version
     # Files of other folders that the scenario needs beside it.
     uses: list[str] = field(default_factory=list)
+    # Settings that make the programs log the cause. The search does not get them, since it learns from logs.
+    verbose: list[str] = field(default_factory=list)
+
+
+def version_of(table: dict[str, Any]) -> Version:
+    """The keys that a table lacks come from its `package`."""
+    own = {key: value for key, value in table.items() if key != "package"}
+    return Version(**(PACKAGES[table["package"]] if "package" in table else {}) | own)
 
 
 def names() -> list[str]:
@@ -49,8 +58,8 @@ def read(name: str) -> Bug:
     file = GALLERY / name / "bug.toml"
     try:
         table: dict[str, Any] = tomllib.loads(file.read_text(encoding="utf-8"))
-        shared = {key: table.pop(key) for key in ("install", "identify", "needs") if key in table}
-        faulty, mended = (Version(**shared | table.pop(side)) for side in ("faulty", "mended"))
+        shared = {key: table.pop(key) for key in ("package", "install", "identify", "needs") if key in table}
+        faulty, mended = (version_of(shared | table.pop(side)) for side in ("faulty", "mended"))
         return Bug(name=name, faulty=faulty, mended=mended, **table)
     except (tomllib.TOMLDecodeError, KeyError, TypeError) as error:
         raise Failure(f"{file}: {error}; gallery/README.md has the format") from error

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import bugs
-from bugs import GALLERY, Failure, Version
+from bugs import GALLERY, Failure
 from run import FAULTLAB, cpu_seconds
 
 SERVERS = GALLERY.parent / "examples" / "servers"
@@ -21,7 +21,7 @@ def hunt(name: str, out: Path, options: list[str]) -> int:
     """Returns the exit status of the sweep."""
     product = dict(PRODUCTS[name])
     scenario = product.pop("scenario")
-    version = Version(**product)
+    version = bugs.version_of(product)
     folder = bugs.install_into(out / name / version.version, version, [file for file in SERVERS.iterdir() if file.is_file()])
     settings = ["fault=[]", "variants={}", *(setting.replace("$FOLDER", str(folder)) for setting in version.set)]
     command = [FAULTLAB, "sweep", scenario, "--guided", "--yes", *(f"--set={it}" for it in settings), *options]

@@ -22,7 +22,7 @@ FAULTLAB = os.path.abspath(shutil.which(os.environ.get("FAULTLAB", "faultlab")) 
 PASSED = 0
 VIOLATED = 1
 UNKNOWN = 4
-# The mended version gets so many times the seeds that the faulty one has needed, and never just a few.
+# The mended version gets this many times the seeds that the faulty one has needed, and never just a few.
 CONTROL_FACTOR = 5
 FEWEST_CONTROL_SEEDS = 20
 GUIDED = "--set=config.guided=true"
@@ -51,8 +51,11 @@ def cpu_seconds() -> float:
 
 def show_cause(bug: Bug, folder: Path, file: str) -> None:
     """Runs a shrunk failure, which expects its violation, and looks for the reported cause in what it leaves."""
-    faultlab(folder, bug.faulty, ["run", file], (PASSED,))
-    results = folder / "out" / "process" / Path(file).stem
+    out = Path("out", Path(file).stem)
+    shutil.rmtree(folder / out, ignore_errors=True)
+    settings = [f"--set={setting}" for setting in bug.verbose]
+    faultlab(folder, bug.faulty, ["run", file, f"--out={out}", *settings], (PASSED,))
+    results = next((folder / out / "process").iterdir())
     texts = [(results / name).read_text(errors="replace") for name in ("nodes.log", "trace.jsonl")]
     if not any(re.search(bug.evidence, text) for text in texts):
         raise Failure(f"the run in {results} has no `{bug.evidence}`, so this failure may have another cause")
@@ -75,7 +78,7 @@ def find(bug: Bug, folder: Path, most_seeds: int) -> int:
 
 
 def control(bug: Bug, folder: Path, wanted: int) -> None:
-    """Sweeps the mended version until so many seeds have passed. Faults may leave a run too little time for a verdict."""
+    """Sweeps the mended version until `wanted` seeds have passed. Faults may leave a run too little time for a verdict."""
     name = "the control" if bug.mended.set else bug.mended.version
     seeds = passed = 0
     while passed < wanted:
@@ -116,7 +119,7 @@ def main() -> None:
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--replay", action="store_true", help="only run the stored shrunk.toml with the faulty version")
     mode.add_argument("--record", action="store_true", help="store what is found as the bug's shrunk.toml")
-    parser.add_argument("--seeds", type=int, default=1000, help="give up after so many seeds; default: 1000")
+    parser.add_argument("--seeds", type=int, default=1000, help="give up after this many seeds; default: 1000")
     parser.add_argument("--out", type=Path, default=GALLERY.parent / "out" / "gallery", help="for versions and results")
     arguments = parser.parse_args()
     arguments.out = arguments.out.resolve()
