@@ -142,6 +142,14 @@ fn a_suspended_program_gets_connections_and_reads_them_in_any_order() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn all_that_has_arrived_is_readable_when_a_suspension_ends() {
+    let more = "config.services.ledger.command = 'APP serve threads'";
+    let place = place("APP look_late", &format!("{more}\nfault = [{{ at = '1s', for = '2s', suspend = 'test' }}]"));
+    place.run(&["sweep", "s.toml", "--mix", "written", "--seeds", "8"]).exits(PASSED);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_suspension_ends_with_its_process_and_takes_none_of_the_time_to_get_ready() {
     let faults = "fault = [{ at = '1s', for = '4s', suspend = 'ledger' }, { at = '2s', kill = 'ledger' }]";
     let killed = place("APP hold", faults);

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import select
 import signal
 import socket
 import subprocess
@@ -161,6 +162,17 @@ def queue_up():
         connection.settimeout(None)
         connection.recv(99)
     print("order:", *urlopen("http://ledger/").read().decode().split())
+
+
+def look_late():
+    """Asks on two connections, and looks for the answers when a suspension is over."""
+    connections = [socket.create_connection(("ledger", 80)) for _ in range(2)]
+    time.sleep(1 - time.time() % 1 - 0.001)
+    for connection in connections:
+        connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+    time.sleep(0.5)
+    assert len(select.select(connections, [], [], 0)[0]) == 2
+    print("both answers are there")
 
 
 def lose_one():

@@ -11,6 +11,7 @@
 //! | `turn` | one thread's turn: its stops, children, signals and end |
 //! | `group`, `process`, `signals` | the real processes, what the program sees of them, and how signals reach them |
 //! | `termination` | which of them get `SIGTERM` |
+//! | `suspension` | how its threads go on after they have all stood still |
 //! | `calls/` | the answers to system calls |
 //! | `thread` | a thread's state, registers and memory |
 //! | `descriptors`, `input` | what its descriptors point to, and its standard input |
@@ -36,6 +37,7 @@ mod private;
 mod process;
 mod signals;
 mod start;
+mod suspension;
 mod termination;
 mod thread;
 mod turn;
@@ -120,6 +122,7 @@ struct Tracer {
     places: places::Places,
     journal: Arc<Mutex<Journal>>,
     is_disk_full: bool,
+    suspended_since: Option<u64>,
     /// What the next step begins with.
     events: Vec<Event>,
     /// Whether the step must end although a thread can run, and the real time of the steps in a row that ended so.
@@ -162,7 +165,7 @@ impl Tracer {
         lock(&self.journal).advance_to(now)?;
         for event in std::mem::take(&mut self.events) {
             match event {
-                Event::Packet(packet) => self.network.take(packet),
+                Event::Packet(packet) => self.network.incoming.push_back(packet),
                 Event::Synced(number) => {
                     let is_durable = lock(&self.journal).end_sync(number);
                     self.end_sync(number, is_durable);
@@ -177,8 +180,8 @@ impl Tracer {
                 }
                 Event::DiskFull(is_full) => self.is_disk_full = is_full,
                 Event::Terminate => self.terminate(),
-                Event::Suspend => self.network.suspend(),
-                Event::Resume => self.network.resume(),
+                Event::Suspend => self.suspend(now),
+                Event::Resume => self.resume(now),
             }
         }
         Ok(())
@@ -208,7 +211,7 @@ impl Tracer {
             self.fire_timers(now);
             self.wake_signalled();
             self.files_changed |= self.network.work(&self.private)?;
-            if self.network.is_suspended() {
+            if self.suspended_since.is_some() {
                 return Ok(None);
             }
             if self.input.feed() && self.wake(usize::MAX, Resume::Answer, |_, wait| wait == Wait::Input) == 0 {
@@ -231,12 +234,11 @@ impl Tracer {
                 self.turn(thread)?;
                 continue;
             }
-            if self.network.release() || self.network.release_connection() {
+            if self.network.release() {
                 continue;
             }
             let timers = self.timers.iter().filter_map(calls::Timer::due);
-            let parked = self.threads.iter().filter(|thread| matches!(thread.state, State::Parked(_)));
-            match parked.filter_map(|thread| thread.deadline).chain(timers).min() {
+            match self.threads.iter().filter_map(Thread::due).chain(timers).min() {
                 Some(deadline) if deadline <= horizon => self.clock.advance_to(deadline),
                 later => return Ok(later),
             }

@@ -60,7 +60,7 @@ impl Tracer {
                 let pending = (own | shared & !taken) & !blocked;
                 match thread.state {
                     _ if pending == 0 => continue,
-                    State::Parked(Wait::Sync { .. } | Wait::Vfork(_) | Wait::Kernel) => continue,
+                    State::Parked(Wait::Sync { .. } | Wait::Vfork(_) | Wait::Kernel | Wait::Processor(_)) => continue,
                     State::Parked(_) | State::Ready(Resume::Answer) => thread.state = State::Ready(Resume::Repeat),
                     State::Ready(_) => {}
                 }

@@ -119,6 +119,7 @@ pub fn simulated_on(
         places,
         journal: folder.journal.clone(),
         is_disk_full: false,
+        suspended_since: None,
         events: Vec::new(),
         must_yield: false,
         must_switch: false,

@@ -68,6 +68,8 @@ pub(super) enum Wait {
     Sync { number: u64, result: i64 },
     /// Something in a system call that the tracer does not know.
     Kernel,
+    /// A processor, which it gets at this time. Only then does it begin its call.
+    Processor(u64),
 }
 
 /// A byte of a mapped file.
@@ -161,12 +163,22 @@ impl Thread {
         Registers { rdi, rsi, rdx, r10, r8, r9, ..self.registers }
     }
 
-    /// Ends its wait if the deadline has come.
+    /// When its wait ends by itself.
+    pub(super) fn due(&self) -> Option<u64> {
+        match self.state {
+            State::Ready(_) => None,
+            State::Parked(Wait::Processor(time)) => Some(time),
+            State::Parked(_) => self.deadline,
+        }
+    }
+
+    /// Ends its wait if that time has come.
     pub(super) fn expire(&mut self, now: u64) {
         if let State::Parked(wait) = self.state
-            && self.deadline.is_some_and(|deadline| deadline <= now)
+            && self.due().is_some_and(|due| due <= now)
         {
             self.state = State::Ready(match wait {
+                Wait::Processor(_) => Resume::Answer,
                 Wait::Futex { .. } => Resume::error(Errno::ETIMEDOUT),
                 // Other calls do more at a timeout than to return 0.
                 Wait::Files if !POLLS.contains(&self.call()) => Resume::Repeat,

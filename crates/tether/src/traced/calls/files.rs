@@ -97,6 +97,9 @@ pub(super) fn read(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let may_pass = std::mem::take(&mut thread.may_pass);
     match tracer.descriptors.target(thread) {
         Target::Input if tracer.input.would_block() => Ok(State::Parked(Wait::Input)),
+        Target::Socket(socket) if tracer.network.sockets[socket].read_from > tracer.clock.now() => {
+            Ok(State::Parked(Wait::Processor(tracer.network.sockets[socket].read_from)))
+        }
         Target::Random => {
             let buffer = buffers(thread)?.into_iter().find(|[_, length]| *length > 0);
             system::fill(tracer, thread, buffer.unwrap_or_default())

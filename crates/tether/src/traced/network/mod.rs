@@ -10,7 +10,6 @@ mod splits;
 mod tcp;
 #[cfg(test)]
 mod tests;
-mod unread;
 
 pub(super) use tcp::{PLUG, Phase, Stream};
 
@@ -52,6 +51,8 @@ pub(super) struct Socket {
     /// The values of its options, by level and name.
     pub(super) options: BTreeMap<(i32, i32), Vec<u8>>,
     pub(super) stream: Option<Stream>,
+    /// Until this time a thread that begins to read it gets no processor. See `suspension`.
+    pub(super) read_from: u64,
     /// The sockets of a listener that the program has yet to accept.
     pub(super) backlog: VecDeque<usize>,
     longest_backlog: usize,
@@ -81,9 +82,8 @@ pub(super) struct Network {
     /// The connections that are to be opened when their listener has room.
     overflow: VecDeque<Packet>,
     /// Packets from the host, which may be split before they arrive.
-    incoming: VecDeque<Packet>,
+    pub(super) incoming: VecDeque<Packet>,
     splits: splits::Splits,
-    unread: unread::Unread,
     /// Packets for this machine, and for others.
     pub(super) arrived: VecDeque<Packet>,
     pub(super) sent: Vec<Packet>,
@@ -112,7 +112,6 @@ impl Network {
             overflow: VecDeque::new(),
             incoming: VecDeque::new(),
             splits: splits::Splits::new(machine.splits_per_million, random),
-            unread: unread::Unread::new(random),
             arrived: VecDeque::new(),
             sent: Vec::new(),
             door,
@@ -134,6 +133,7 @@ impl Network {
             error: None,
             options: BTreeMap::new(),
             stream: None,
+            read_from: 0,
             backlog: VecDeque::new(),
             longest_backlog: 0,
             datagrams: VecDeque::new(),

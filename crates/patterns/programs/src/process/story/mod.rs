@@ -209,7 +209,7 @@ impl Story {
                     "gets SIGTERM"
                 }
                 Event::Suspend => "is suspended",
-                Event::Resume => "goes on, and reads its connections in any order",
+                Event::Resume => "goes on, and its threads may read their connections in any order",
                 Event::SyncFailed(_) => "gets EIO from a sync, and the data is gone",
                 _ => continue,
             };
