@@ -172,6 +172,8 @@ fn etcd_repeats_its_stale_read_and_fails_over_as_its_model_does() {
     // The witness of the stale read lets the first cut drop the end of the run.
     on_examples(&place, "shrink @etcd.toml#serializable --runs 1 --out small.toml").exits(PASSED);
     assert!(!place.read("small.toml").contains("duration = \"10s\""), "{}", place.read("small.toml"));
+    let blackout = "run @etcd.toml# --no-files --set fault.1.crash=all --set config.env.ETCD_UNSAFE_NO_FSYNC=\"true\"";
+    says(&on_examples(&place, blackout).exits(UNKNOWN), "no request to 3 servers succeeded after their restarts");
     // At the rate of the files a run has so few operations that under some seeds no `cas` succeeds, and its verdict is unknown.
     let compared =
         on_examples(&place, "compare @raft_model.toml @etcd.toml --same-faults --set workload.pace.rate=40/s")

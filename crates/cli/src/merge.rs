@@ -51,6 +51,10 @@ struct Part {
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
     let place = match (&arguments.out, &arguments.parts[..]) {
+        (_, [folder]) if folder.is_dir() && parts_in(folder).is_empty() && !folder.join(journal::NAME).exists() => {
+            let help = "name the folder that has them, such as out/raft/leader_isolated";
+            return Err(Failure::input(format!("{} has no parts such as sweep-1of8", folder.display()), help));
+        }
         (Some(out), _) => out.clone(),
         (None, [folder]) if !parts_in(folder).is_empty() => folder.join("sweep"),
         _ => return Err(Failure::input("no folder for the combined result", "name one with --out")),

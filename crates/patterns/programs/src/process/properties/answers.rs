@@ -186,8 +186,12 @@ impl Answers {
         if judgement.verdict == Verdict::Unknown {
             findings.unknown(claim.name, &headline);
         } else {
-            untested = evidence::untested(self.kind, history, world, &self.served);
-            let lacks = [recovery::outage(history, world), evidence::in_answers(self.kind, history, self.directory)];
+            untested = evidence::untested(self.kind, history, world);
+            let lacks = [
+                self.served.lack(self.kind, world),
+                recovery::outage(history, world),
+                evidence::in_answers(self.kind, history, self.directory),
+            ];
             for lack in lacks.into_iter().flatten() {
                 if lack.is_decisive {
                     let text = lack.text + self.audience().aside(" (Maelstrom does not check this)");

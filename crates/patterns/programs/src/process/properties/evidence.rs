@@ -4,7 +4,6 @@ use super::super::SERVER_MESSAGES;
 use super::super::message::{Directory, Msg};
 use super::super::workload::{Client, Function, Kind};
 use super::origins::{Event, events, pairs};
-use super::recovery::Served;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;
@@ -165,14 +164,14 @@ fn redelivery(history: &History) -> Option<Lack> {
     Evidence { chances: 0, is_found }.lack("no worker abandoned a job, so redelivery was not tested")
 }
 
+pub(super) fn asked_servers(world: &World<Msg>) -> OrderedSet<NodeId> {
+    world.ids().filter_map(|node| Some(world.actor::<Client>(node)?.server)).collect()
+}
+
 /// The servers and faults that the clients did not test.
-pub(super) fn untested(kind: Kind, history: &History, world: &World<Msg>, served: &Served) -> Vec<String> {
+pub(super) fn untested(kind: Kind, history: &History, world: &World<Msg>) -> Vec<String> {
     let mut warnings = Vec::new();
-    let asked: OrderedSet<NodeId> = world.ids().filter_map(|node| Some(world.actor::<Client>(node)?.server)).collect();
-    if let Some(server) = asked.iter().find(|server| served.is_untested(world, **server)) {
-        let name = &world.info(*server).name;
-        warnings.push(format!("no request to {name} succeeded after its restart, so nothing shows that it recovers"));
-    }
+    let asked = asked_servers(world);
     let meets = |fault: &Fault, operation: &Operation| {
         let has_begun = operation.ended().is_none_or(|end| end.time >= fault.at);
         has_begun && fault.lasts.is_none_or(|lasts| operation.invoked.time < fault.at + lasts)

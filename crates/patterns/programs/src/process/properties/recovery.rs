@@ -2,7 +2,8 @@
 
 use super::super::message::Msg;
 use super::super::node::{Phase, Remote};
-use super::evidence::{ENOUGH_CHANCES, Lack};
+use super::super::workload::Kind;
+use super::evidence::{ENOUGH_CHANCES, Lack, asked_servers};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span};
@@ -25,8 +26,27 @@ impl Served {
         self.0.insert(server, restarts(world, server));
     }
 
+    /// The servers that no client has seen since their restart. If these are all of them, they may have lost everything unnoticed.
+    /// That is only a warning if each of them has shown that it survives an earlier restart.
+    pub(super) fn lack(&self, kind: Kind, world: &World<Msg>) -> Option<Lack> {
+        let asked = asked_servers(world);
+        let untested: Vec<_> = asked.iter().filter(|server| self.is_untested(world, **server)).collect();
+        let name = &world.info(**untested.first()?).name;
+        let has_recovered_before = |server: &NodeId| self.0.get(server).is_some_and(|restarts| *restarts != (0, 0));
+        let is_decisive = untested.len() == asked.len()
+            && !asked.iter().all(has_recovered_before)
+            && !matches!(kind, Kind::Echo | Kind::UniqueIds);
+        let text = match untested.len() {
+            1 => format!("no request to {name} succeeded after its restart, so nothing shows that it recovers"),
+            count => format!(
+                "no request to {count} servers succeeded after their restarts, so nothing shows that they recover"
+            ),
+        };
+        Some(Lack { text: text + if is_decisive { "; run longer" } else { "" }, is_decisive })
+    }
+
     /// Whether the server runs again, and no request has succeeded since.
-    pub(super) fn is_untested(&self, world: &World<Msg>, server: NodeId) -> bool {
+    fn is_untested(&self, world: &World<Msg>, server: NodeId) -> bool {
         runs(world, server) && restarts(world, server) != self.0.get(&server).copied().unwrap_or_default()
     }
 }
