@@ -19,9 +19,12 @@ export function sentence(text) {
   return capital(text) + (/[.?!]$/.test(text) ? '' : '.');
 }
 
+/** A variable, a setting, a file or a product at the beginning of a text. */
+const NAME = /^([b-z] |\w+ = |[a-z]+[A-Z]|\w+[./]\w|dtm|etcd)/;
+
 /** @param {string} text */
 export function capital(text) {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return NAME.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Blocks of Markdown, without the empty ones. @param {(string | false | undefined)[]} parts */
