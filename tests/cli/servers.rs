@@ -146,6 +146,8 @@ fn settings_without_effect_get_a_warning() {
     let warned = on_examples(&place, misspelt).exits(PASSED);
     says(&warned, "no program opened the file `setting` of [config.files]");
     says(&warned, "`keys` in [workload] has no effect");
+    let alone = "sweep @redis.toml# --seeds 4 --quiet --set fault=[] --set config.tolerates=[\"partition\"]";
+    says(&on_examples(&place, alone).exits(PASSED), "no fault had an effect in any seed");
 }
 
 #[test]

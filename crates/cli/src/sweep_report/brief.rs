@@ -19,11 +19,12 @@ use std::fmt::Write as _;
 const EXAMPLES: usize = 4;
 
 /// The faults that matter most to an application.
-const OF_PRODUCTION: [&str; 10] = [
+pub(super) const OF_PRODUCTION: [&str; 11] = [
     "kill",
     "terminate",
     "reset",
     "pause",
+    "suspend",
     "partition",
     "crash",
     "disk_full",

@@ -1,9 +1,10 @@
 //! What a report says beyond the journal. It takes the scenario, whose plans are drawn again.
 
+use super::brief::OF_PRODUCTION;
 use crate::text;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_programs::Scenario;
-use faultlab_scenario::{AnyScenario, Orders, RunOptions, WeakSetting};
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, WeakSetting, troubles};
 use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::tally::{Example, Tally};
 use faultlab_search::explore::varied;
@@ -24,6 +25,8 @@ pub(crate) struct Explanation {
     /// That the scenario's profiles are models, and where they differ under the faults of the sweep.
     pub(super) profile: String,
     pub(super) is_application: bool,
+    /// Whether it is a sweep of programs that was to draw faults, and has met none.
+    pub(super) lacks_faults: bool,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -70,7 +73,11 @@ impl Explanation {
         // These say how plans are found, and no plan has them.
         varied.iter_mut().for_each(|all| all.retain(|it| !matches!(&**it, "config.guided" | "config.crash_points")));
         let is_application = Scenario::of(scenario).is_some_and(Scenario::is_application);
+        let is_random = mix.classes().any(|(class, _)| !matches!(class, Class::Written | Class::Calm));
+        let draws_faults = Scenario::of(scenario).is_some_and(|programs| is_random || programs.is_guided());
+        let has_met_none = troubles::kinds().chain(OF_PRODUCTION).all(|kind| !tally.has_injected(kind));
         Self {
+            lacks_faults: draws_faults && has_met_none && tally.verdicts().failed == 0,
             cards: cards(file, scenario, orders, tally),
             varied,
             doubts: doubts(scenario, orders, tally),
