@@ -157,7 +157,7 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     };
     if !tracer.machine.watched_files.is_empty() {
         let path = text(thread, index)?;
-        tracer.output.step.opened.extend(tracer.machine.watched_files.extract_if(.., |name| path.ends_with(&name)));
+        tracer.output.step.opened.extend(tracer.machine.watched_files.extract_if(.., |name| path.ends_with(name)));
     }
     let is_fifo = |path: &Path| path.metadata().is_ok_and(|file| file.file_type().is_fifo());
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
