@@ -165,6 +165,23 @@ fn a_suspension_ends_with_its_process_and_takes_none_of_the_time_to_get_ready() 
 
 #[test]
 #[ignore = "needs Python 3"]
+fn the_end_of_a_fault_from_before_a_power_failure_does_not_end_a_later_one() {
+    for (kind, end) in [("suspend", "4.000  ledger goes on"), ("kill", "4.000  ledger starts again")] {
+        // The first fault begins before the power failure, or during it.
+        for first in ["1s", "1550ms"] {
+            let faults = format!(
+                "fault = [{{ at = '{first}', for = '2s', {kind} = 'ledger' }}, {{ at = '1500ms', for = '100ms', crash = 'ledger' }},
+                {{ at = '2500ms', for = '1500ms', {kind} = 'ledger' }}]"
+            );
+            let place = place("APP say done", &faults);
+            run(&place);
+            tells(&place, "s/story.txt", &[end]);
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_fault_comes_right_after_what_it_waits_for() {
     let paid_once = "config.test.finally = 'APP audit'\n";
     for (upon, code, story) in [

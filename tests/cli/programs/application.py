@@ -170,7 +170,9 @@ def look_late():
     time.sleep(1 - time.time() % 1 - 0.001)
     for connection in connections:
         connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+    asked = time.monotonic()
     time.sleep(0.5)
+    assert time.monotonic() - asked > 2, "the suspension came at another time"
     assert len(select.select(connections, [], [], 0)[0]) == 2
     print("both answers are there")
 

@@ -141,6 +141,9 @@ def disk():
 def misbehave(flaw, *arguments):
     say("started")
     if flaw == "deaf": time.sleep(1000)
+    if flaw == "slow":
+        for step in lambda: time.sleep(0.1), os.sync, lambda: time.sleep(0.4):
+            step()
     if flaw == "loopback": socket.create_server(("127.0.0.1", 80)).accept()
     if flaw == "daemon": os.fork() and os._exit(0)
     while flaw == "spins": pass

@@ -20,6 +20,8 @@ pub struct Condition {
     pub syncs_fail: bool,
     /// Whether its syncs report success and make nothing durable.
     pub syncs_lie: bool,
+    /// Whether it is paused, or its disk stalls.
+    pub is_held_up: bool,
 }
 
 impl Default for Condition {
@@ -31,6 +33,7 @@ impl Default for Condition {
             is_disk_full: false,
             syncs_fail: false,
             syncs_lie: false,
+            is_held_up: false,
         }
     }
 }

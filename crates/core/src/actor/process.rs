@@ -60,14 +60,12 @@ impl ProcessFault {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[doc(hidden)]
 pub enum FaultNews {
-    /// If it `lasts`, the node is told of its end too.
+    /// If it `lasts`, the node is told of its end too, unless its power fails before.
     Begins {
         fault: ProcessFault,
         lasts: bool,
     },
-    Ends,
-    /// The end of a suspension.
-    Resumes,
+    Ends(ProcessFault),
 }
 
 /// Something that a program does, and a fault waits for.

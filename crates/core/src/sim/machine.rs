@@ -138,6 +138,7 @@ impl<P: Protocol> Host<P> {
                 is_disk_full: machine.full > 0,
                 syncs_fail: machine.errors > 0,
                 syncs_lie: machine.lies > 0,
+                is_held_up: self.pauses + machine.stalls > 0,
             });
         }
     }

@@ -7,6 +7,7 @@ use crate::engine::trace::{Outcome, RecordId, RecordKind};
 use crate::engine::{NodeId, Span};
 use crate::sim::fault::Action;
 use crate::sim::host::candidates;
+use crate::sim::node_fault::NodeFault;
 
 impl<P: Protocol> World<P> {
     #[cold]
@@ -52,10 +53,15 @@ impl<P: Protocol> World<P> {
     /// A fault of nodes begins at one of its targets.
     fn strike(&mut self, index: usize, action: &Action, node: NodeId, cause: RecordId) {
         match action {
+            // A machine without power has no process.
+            Action::Node(_, NodeFault::Process(_)) if !self.hosts[node.index()].up => {
+                return self.timetable.miss(index);
+            }
             Action::Node(_, node_fault) => self.begin_node_fault(index, node_fault, node, cause),
             Action::Crash(_) => self.take_down(node, cause, false),
             Action::Pause(_) if self.hosts[node.index()].up => {
                 self.hosts[node.index()].pauses += 1;
+                self.hosts[node.index()].look_at_machine();
                 self.trace(Some(cause), Some(node), || RecordKind::Pause);
             }
             _ => return,
@@ -89,12 +95,13 @@ impl<P: Protocol> World<P> {
             return self.let_go_after(index);
         }
         for (node, incarnation) in std::mem::take(&mut self.timetable.states[index].nodes) {
+            let has_crashed = self.hosts[node.index()].incarnation != incarnation;
             match &action {
+                // The crash has ended these already.
+                Action::Pause(_) | Action::Node(_, NodeFault::Process(_)) if has_crashed => {}
                 Action::Node(_, node_fault) => self.end_node_fault(index, node_fault, node, cause),
                 Action::Crash(_) => self.bring_up(node, Span::ZERO, cause),
-                // A crash has ended the pause of an earlier incarnation.
-                _ if self.hosts[node.index()].incarnation == incarnation => self.resume(node, cause),
-                _ => {}
+                _ => self.resume(node, cause),
             }
         }
     }
@@ -122,13 +129,13 @@ impl<P: Protocol> World<P> {
     pub(super) fn shut_down(&mut self, node: NodeId, cause: RecordId, wipe: bool) {
         let resets = self.resets(node);
         let host = &mut self.hosts[node.index()];
+        host.pauses = 0;
         let lost_writes = host.wreck(self.seed, self.on_crash, wipe);
         // A node that is still at work already sees the writes that have not reached its disk.
         let not_begun = host.deferred.iter().filter(|effect| matches!(effect, Effect::Write { .. })).count();
         self.stats.writes_lost += lost_writes + not_begun as u64;
         host.node.crash(host.disk.synced.clone());
         host.up = false;
-        host.pauses = 0;
         host.incarnation += 1;
         self.fault_free.disturb(self.now);
         host.held.clear();
@@ -161,6 +168,7 @@ impl<P: Protocol> World<P> {
         let host = &mut self.hosts[node.index()];
         host.pauses -= 1;
         if host.pauses == 0 {
+            host.look_at_machine();
             self.trace(Some(cause), Some(node), || RecordKind::Resume);
             self.release_held(node);
             self.wake_if_waiting(node);

@@ -2,7 +2,7 @@
 //! what happens at once, to events that are under way.
 
 use super::{Event, World};
-use crate::actor::{FaultNews, Input, ProcessFault, Protocol};
+use crate::actor::{FaultNews, Input, Protocol};
 use crate::engine::distribution::Distribution;
 use crate::engine::random::{Domain, Draws};
 use crate::engine::trace::{Impairment, RecordId, RecordKind};
@@ -36,8 +36,6 @@ impl<P: Protocol> World<P> {
             NodeFault::Crash { wipe, .. } => self.take_down(node, cause, *wipe),
             NodeFault::Stall => self.halt_sync(node),
             NodeFault::ClockStep(by) => self.step_clock(node, *by, cause),
-            // A machine without power has no process.
-            NodeFault::Process(_) if !self.hosts[node.index()].up => self.timetable.miss(fault),
             NodeFault::Process(process_fault) => {
                 let news = FaultNews::Begins { fault: process_fault.clone(), lasts: self.lasts(fault) };
                 self.tell_process(node, news, cause);
@@ -59,8 +57,9 @@ impl<P: Protocol> World<P> {
                 self.bring_up(node, delay, cause);
             }
             NodeFault::Stall => self.continue_sync(node),
-            NodeFault::Process(ProcessFault::Suspend) => self.tell_process(node, FaultNews::Resumes, cause),
-            NodeFault::Process(_) if self.lasts(fault) => self.tell_process(node, FaultNews::Ends, cause),
+            NodeFault::Process(ended) if self.lasts(fault) => {
+                self.tell_process(node, FaultNews::Ends(ended.clone()), cause);
+            }
             NodeFault::ClockStep(by) => self.step_clock(node, by.back(), cause),
             NodeFault::ClockDrift(_) => self.change_drift(node),
             _ => {}

@@ -1,7 +1,7 @@
 //! The messages that a node's machine sends, and not its program: segments of connections, probes and ends of syncs.
 
 use super::wire;
-use faultlab_core::actor::FaultNews;
+use faultlab_core::actor::{FaultNews, ProcessFault};
 use faultlab_core::engine::digest::Digest;
 use std::fmt;
 use std::net::SocketAddrV4;
@@ -47,8 +47,8 @@ impl Signal {
             Self::Ready => "ready",
             Self::Synced(_) => "synced",
             Self::Fault(FaultNews::Begins { fault, .. }) => fault.word(),
-            Self::Fault(FaultNews::Ends) => "may_start",
-            Self::Fault(FaultNews::Resumes) => "resume",
+            Self::Fault(FaultNews::Ends(ProcessFault::Suspend)) => "resume",
+            Self::Fault(FaultNews::Ends(_)) => "may_start",
             Self::Segment(segment) => match segment.content {
                 None => "tcp_ack",
                 Some(Content::Open) => "tcp_open",

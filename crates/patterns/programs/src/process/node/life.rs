@@ -73,8 +73,8 @@ pub(in super::super) struct Life {
     /// How many faults `suspend` are under way, and whether they have met this process and not an earlier one.
     suspensions: u32,
     pub(super) is_suspended: bool,
-    /// Whether it has lost some of its time to get ready that way.
-    was_suspended: bool,
+    /// Whether a fault has kept it from running during its present time to get ready.
+    pub(super) was_held_up: bool,
 }
 
 /// When and how a program has ended, and how long it had run.
@@ -192,6 +192,7 @@ impl Remote {
         life.is_excused = false;
         life.has_disk_error = false;
         life.is_ending = false;
+        life.was_held_up = self.condition.is_held_up;
         life.unready_since.get_or_insert(now);
         self.knows_disk_is_full = false;
         // JavaScript counts exactly up to here.
@@ -297,7 +298,6 @@ impl Remote {
         life.has_said_ready = false;
         life.is_ready = false;
         life.is_suspended = false;
-        life.was_suspended = false;
         if life.is_excused {
             life.unready_since = None;
         }
@@ -336,21 +336,22 @@ impl Remote {
         if self.life.phase != Phase::Running {
             self.seat.note(self.node, clocks(ctx), &|_| "has no process to suspend".into());
         } else if !std::mem::replace(&mut self.life.is_suspended, true) {
-            self.life.was_suspended = true;
+            self.life.was_held_up = true;
             self.step(None, vec![Event::Suspend], ctx);
         }
     }
 
     fn resume(&mut self, ctx: &mut Context<Msg>) {
-        self.life.suspensions = self.life.suspensions.saturating_sub(1);
+        self.life.suspensions -= 1;
         if self.life.suspensions == 0 && std::mem::take(&mut self.life.is_suspended) {
             self.step(None, vec![Event::Resume], ctx);
         }
     }
 
-    /// Its time to get ready is over.
+    /// Its time to get ready is over. If it was held up meanwhile, it gets that time again.
     pub(super) fn on_timeout(&mut self, ctx: &mut Context<Msg>) {
-        if std::mem::replace(&mut self.life.was_suspended, self.life.is_suspended) {
+        let is_held_up = self.life.is_suspended || self.condition.is_held_up;
+        if std::mem::replace(&mut self.life.was_held_up, is_held_up) {
             ctx.arm(Timer::Timeout, self.setup_timeout());
         } else if let Some(stop) = self.unready(Some(self.setup_timeout())) {
             self.stop(stop);
@@ -378,15 +379,14 @@ impl Remote {
 
     pub(super) fn on_fault(&mut self, news: &FaultNews, ctx: &mut Context<Msg>) {
         match news {
-            FaultNews::Begins { fault: ProcessFault::Suspend, .. } => self.suspend(ctx),
-            FaultNews::Resumes => self.resume(ctx),
+            FaultNews::Begins { fault: ProcessFault::Suspend, lasts: true } => self.suspend(ctx),
+            FaultNews::Ends(ProcessFault::Suspend) => self.resume(ctx),
             FaultNews::Begins { fault, lasts } => {
                 self.life.holds += u32::from(*lasts);
                 self.begin_fault(fault, ctx);
             }
-            FaultNews::Ends => {
-                // A power failure may have come between the beginning and the end.
-                self.life.holds = self.life.holds.saturating_sub(1);
+            FaultNews::Ends(_) => {
+                self.life.holds -= 1;
                 self.launch_if_free(ctx);
             }
         }

@@ -265,6 +265,7 @@ impl Actor<Msg> for Remote {
 
     fn on_condition(&mut self, condition: Condition) {
         self.condition = condition;
+        self.life.was_held_up |= condition.is_held_up;
     }
 
     fn has_given(&self, cue: &Cue) -> bool {
