@@ -249,6 +249,24 @@ fn parts_make_the_whole() {
 }
 
 #[test]
+fn a_merge_takes_the_changed_settings_of_its_parts() {
+    let place = Place::with(&[("double.toml", DOUBLE)]);
+    let sweep = ["sweep", "double.toml", "--seeds", "6", "--set", "network.loss=2%"];
+    let sweep = |more: &[&str]| place.run(&[&sweep, more].concat());
+    sweep(&["--part", "1/2", "--out", "parts"]);
+    sweep(&["--part", "2/2", "--out", "parts"]);
+    sweep(&["--out", "one"]).exits(code::VIOLATED);
+    let folder =
+        |out: &str| std::fs::read_dir(place.path(&format!("{out}/raft"))).unwrap().next().unwrap().unwrap().path();
+    let merged = place.run(&["merge", folder("parts").to_str().unwrap()]).exits(code::VIOLATED);
+    assert!(merged.out.contains("run double.toml --set network.loss=2% --seed"), "{}", merged.out);
+    for file in ["sweep/sweep.jsonl", "sweep/failure.txt"] {
+        let read = |out| std::fs::read_to_string(folder(out).join(file)).unwrap();
+        assert_eq!(read("parts"), read("one"));
+    }
+}
+
+#[test]
 fn parts_that_do_not_fit_are_refused() {
     let place = Place::with(&[("double.toml", DOUBLE), ("other.toml", &DOUBLE.replace("3s", "2s"))]);
     let part = |arguments: &[&str]| {

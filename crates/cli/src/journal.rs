@@ -1,12 +1,13 @@
 //! The journal of a sweep as a file: begun, gone on with, or read as a part.
 
-use super::files::{Batch, lock, said, unreadable};
+use super::files::{Batch, changes, lock, said, unreadable};
 use super::output::{self, Failure};
 use super::{json, sweep_report};
 use faultlab_scenario::AnyScenario;
 use faultlab_search::explore::journal::{BadJournal, Header, Reader};
 use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::outcome::Outcome;
+use serde::{Deserialize, Serialize};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
@@ -55,7 +56,7 @@ impl Journal {
         placed.map_err(|error| unwritable(&path, &error))?;
         let mut journal = Self { path, file, sound };
         if found.is_none() {
-            journal.write(&header.line()).map_err(|error| unwritable(&journal.path, &error))?;
+            journal.write(&first_line(header)).map_err(|error| unwritable(&journal.path, &error))?;
         }
         Ok((journal, left))
     }
@@ -91,6 +92,27 @@ impl Journal {
             "no result is lost: free some space, and run the same command again to continue",
         )
     }
+}
+
+/// The first line of a journal. `set` has the values of `--set`, without which its seeds give other runs.
+#[derive(Deserialize, Serialize)]
+struct FirstLine {
+    #[serde(flatten)]
+    header: Header,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    set: Vec<String>,
+}
+
+pub(super) fn first_line(header: &Header) -> String {
+    let line = FirstLine { header: header.clone(), set: changes::all().to_vec() };
+    serde_json::to_string(&line).expect("a header is plain data") + "\n"
+}
+
+/// The values of `--set` with which a journal was written, as far as it tells.
+pub(super) fn stored_changes(path: &Path) -> Vec<String> {
+    let first =
+        |file| serde_json::Deserializer::from_reader(BufReader::new(file)).into_iter::<FirstLine>().next()?.ok();
+    File::open(path).ok().and_then(first).map(|line| line.set).unwrap_or_default()
 }
 
 /// The mix of the journal in `folder`, if there is one of this version. Others are [set aside](set_aside).
@@ -183,7 +205,7 @@ fn resume(
 
 /// Puts another header before the outcomes of a journal, which lie at these bytes; returns how long it is then.
 fn relabel(path: &Path, header: &Header, outcomes: Range<u64>) -> super::Result<u64> {
-    let (line, length) = (header.line(), outcomes.end - outcomes.start);
+    let (line, length) = (first_line(header), outcomes.end - outcomes.start);
     let mut batch = Batch::new(path.parent().unwrap_or(Path::new("")))?;
     batch.add(NAME, |file| {
         let mut old = File::open(path)?;

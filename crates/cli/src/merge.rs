@@ -68,12 +68,13 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let paths: Vec<&Path> = parts.iter().map(|part| part.path.as_path()).collect();
     files::keep_inputs(&place.join(journal::NAME), &paths)?;
     let header = Header { shard: (1, 1), ..parts[0].header.clone() };
+    files::changes::adopt(journal::stored_changes(&parts[0].path), Path::new(&header.file));
     let mut tally = Tally::default();
     let mut batch = Batch::new(&place)?;
     let mut failure = None;
     batch.add(journal::NAME, |file| {
         let mut out = BufWriter::new(file);
-        out.write_all(header.line().as_bytes())?;
+        out.write_all(journal::first_line(&header).as_bytes())?;
         for part in parts {
             match copy(part, &mut out, &mut tally) {
                 Err(Copying::Part(refused)) => {
@@ -137,8 +138,7 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         let now = now.with_programs(programs::digests(&*scenario)).probed_like(header, &*scenario);
         now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
     };
-    let options = "or needs the same --set (for --guided: --set config.guided=true)";
-    let cause = format!("{} is missing or has changed since the sweep, {options}", file.display());
+    let cause = format!("{} is missing or has changed since the sweep, or --set differs", file.display());
     found().unwrap_or_else(|| unexplained(&cause))
 }
 

@@ -31,8 +31,17 @@ impl<A: clap::Args> WithChanges<A> {
     /// The same with one more change, for which one of the command's own options stands.
     pub(crate) fn in_effect_with(mut self, implied: impl FnOnce(&A) -> Option<&'static str>) -> A {
         self.set.extend(implied(&self.arguments).map(String::from));
-        let _ = CHANGES.set(self.set);
+        if !self.set.is_empty() {
+            let _ = CHANGES.set(self.set);
+        }
         self.arguments
+    }
+}
+
+/// Puts the changes into effect with which an earlier command read this file, unless this command has its own.
+pub(crate) fn adopt(changes: Vec<String>, file: &Path) {
+    if !changes.is_empty() && CHANGES.set(changes).is_ok() {
+        note(super::file_of(file));
     }
 }
 
