@@ -61,8 +61,6 @@ fn config(arguments: &Arguments, options: &Options) -> Table {
 }
 
 fn workload(kind: Kind, options: &Options) -> Table {
-    let is_transactional = matches!(kind, Kind::TxnListAppend | Kind::TxnRwRegister);
-    let has_keys = is_transactional || kind == Kind::Kafka;
     let rate = Some(options.rate.unwrap_or(5.0)).filter(|rate| *rate > 0.0);
     let levels = options.consistency_models.as_ref().map(|names| names.iter().map(|name| our_level(name.trim())));
     table([
@@ -73,9 +71,9 @@ fn workload(kind: Kind, options: &Options) -> Table {
         ("finish", text(FINISH).filter(|_| kind.has_last_reads())),
         ("timeout", timeout(kind, options).and_then(text)),
         ("isolation", levels.map(|levels| levels.collect::<Vec<_>>().into())),
-        ("keys", options.key_count.or(has_keys.then_some(KEYS)).map(Value::from)),
-        ("key_distribution", text("exponential").filter(|_| has_keys)),
-        ("old_reads", text("10%").filter(|_| is_transactional)),
+        ("keys", options.key_count.or(kind.has_keys().then_some(KEYS)).map(Value::from)),
+        ("key_distribution", text("exponential").filter(|_| kind.has_keys())),
+        ("old_reads", text("10%").filter(|_| kind.has_transactions())),
         ("max_txn_length", options.max_txn_length.map(Value::from)),
         ("max_writes_per_key", options.max_writes_per_key.map(Value::from)),
     ])

@@ -18,8 +18,8 @@ use std::fmt::Write as _;
 /// So many properties are shown with an example; of the others the names.
 const EXAMPLES: usize = 4;
 
-/// The faults that matter most to an application.
-pub(super) const OF_PRODUCTION: [&str; 11] = [
+/// The faults that matter most to real programs.
+const OF_PRODUCTION: [&str; 11] = [
     "kill",
     "terminate",
     "reset",
@@ -35,7 +35,7 @@ pub(super) const OF_PRODUCTION: [&str; 11] = [
 
 fn not_tried(Shown { tally, explanation, .. }: &Shown<'_>) -> String {
     let mut kinds: Vec<&str> = tally.never_injected().chain(tally.never_drawn()).collect();
-    if explanation.is_application {
+    if explanation.has_processes {
         let others = kinds.iter().filter(|kind| !OF_PRODUCTION.contains(kind)).count();
         kinds = OF_PRODUCTION.into_iter().filter(|kind| !tally.has_injected(kind)).collect();
         return format!("{} and {others} rarer kinds", kinds.join(", ")).trim_start_matches(" and ").into();

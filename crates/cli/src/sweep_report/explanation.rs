@@ -1,6 +1,5 @@
 //! What a report says beyond the journal. It takes the scenario, whose plans are drawn again.
 
-use super::brief::OF_PRODUCTION;
 use crate::text;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_programs::Scenario;
@@ -24,9 +23,10 @@ pub(crate) struct Explanation {
     pub(super) unpromised: Vec<(&'static str, String)>,
     /// That the scenario's profiles are models, and where they differ under the faults of the sweep.
     pub(super) profile: String,
-    pub(super) is_application: bool,
-    /// Whether it is a sweep of programs that was to draw faults, and has met none.
-    pub(super) lacks_faults: bool,
+    /// Whether its nodes are programs in simulated time, which can have the faults of processes.
+    pub(super) has_processes: bool,
+    /// Why a sweep of programs has met other faults than its file suggests.
+    pub(super) warnings: Vec<&'static str>,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -72,18 +72,15 @@ impl Explanation {
         let mut varied = tally.our_fault().is_none().then(|| varied::settings(scenario, mix, orders, seeds));
         // These say how plans are found, and no plan has them.
         varied.iter_mut().for_each(|all| all.retain(|it| !matches!(&**it, "config.guided" | "config.crash_points")));
-        let is_application = Scenario::of(scenario).is_some_and(Scenario::is_application);
-        let is_random = mix.classes().any(|(class, _)| !matches!(class, Class::Written | Class::Calm));
-        let draws_faults = Scenario::of(scenario).is_some_and(|programs| is_random || programs.is_guided());
-        let has_met_none = troubles::kinds().chain(OF_PRODUCTION).all(|kind| !tally.has_injected(kind));
+        let programs = Scenario::of(scenario);
         Self {
-            lacks_faults: draws_faults && has_met_none && tally.verdicts().failed == 0,
+            warnings: programs.map(|programs| warnings(programs, mix, tally)).unwrap_or_default(),
             cards: cards(file, scenario, orders, tally),
             varied,
             doubts: doubts(scenario, orders, tally),
             unpromised: text::unpromised_by_sweep(scenario, tally),
             profile: text::profiles::in_words(scenario, |kind| tally.has_injected(kind)),
-            is_application,
+            has_processes: programs.is_some_and(Scenario::is_in_simulated_time),
         }
     }
 
@@ -174,4 +171,17 @@ fn doubts(scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> BTreeMap
         doubts.extend(names.into_iter().filter_map(doubt));
     }
     doubts
+}
+
+fn warnings(programs: &Scenario, mix: Mix, tally: &Tally) -> Vec<&'static str> {
+    let mut warnings = Vec::new();
+    if programs.ignores_tolerates() {
+        warnings.push("`tolerates` in [config] has no effect beside a [nemesis], whose own kinds are drawn");
+    }
+    let is_random = mix.classes().any(|(class, _)| !matches!(class, Class::Written | Class::Calm));
+    let has_met_none = troubles::kinds().chain(troubles::fault_keys()).all(|kind| !tally.has_injected(kind));
+    if (is_random || programs.is_guided()) && has_met_none && tally.verdicts().failed == 0 {
+        warnings.push("no fault had an effect in any seed; check `tolerates` in [config], or run more seeds");
+    }
+    warnings
 }

@@ -111,9 +111,8 @@ impl Shown<'_> {
     /// The warnings of its runs. A rare one may weaken the verdict most, so none is left out.
     fn warnings(&self) -> Vec<String> {
         let tell = |warning: &Warning| format!("in {}: {}", count(warning.seeds, "seed"), warning.text);
-        let calm = "no fault had an effect in any seed; check `tolerates` in [config], or run more seeds";
-        let calm = self.explanation.lacks_faults.then(|| calm.to_owned());
-        calm.into_iter().chain(self.tally.warnings().into_iter().map(tell)).collect()
+        let of_sweep = self.explanation.warnings.iter().map(ToString::to_string);
+        of_sweep.chain(self.tally.warnings().into_iter().map(tell)).collect()
     }
 
     /// The sweep as a test for continuous integration.

@@ -1,6 +1,6 @@
 //! What went wrong in a run, counted by kind: not the planned faults, but those that had an effect.
 
-use crate::faults::kinds::Drawn;
+use crate::faults::kinds::{Drawn, Whom};
 use crate::faults::table::FaultTable;
 use crate::file::own::Common;
 use faultlab_core::engine::Share;
@@ -22,6 +22,18 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
         .filter(|kind| !matches!(kind.drawn, Drawn::ForPrograms))
         .map(|kind| kind.name)
         .chain(NETWORK)
+}
+
+/// The key of each kind of `[[fault]]`, also of those that only real programs have.
+#[doc(hidden)]
+pub fn fault_keys() -> impl Iterator<Item = &'static str> {
+    FaultTable::all_kinds().map(|kind| kind.name)
+}
+
+/// Whether this is the key of a `[[fault]]` whose value is its target, as in `kill = "n1"`.
+#[doc(hidden)]
+pub fn names_target(key: &str) -> bool {
+    FaultTable::all_kinds().any(|kind| kind.name == key && matches!(kind.whom, Whom::Nodes { within: None, .. }))
 }
 
 /// How many faults of each kind had an effect. Random losses, duplicates and reorderings on the network count as one

@@ -25,8 +25,7 @@ fn files(session: &Session) -> Vec<&String> {
 
 fn workload(load: &Load) -> impl Iterator<Item = &'static str> {
     let usual = Load::default();
-    let has_transactions = matches!(load.kind, Kind::TxnListAppend | Kind::TxnRwRegister);
-    let has_keys = has_transactions || load.kind == Kind::Kafka;
+    let (has_transactions, has_keys) = (load.kind.has_transactions(), load.kind.has_keys());
     let settings = [
         ("keys", load.keys != usual.keys, has_keys),
         ("key_distribution", load.key_distribution != usual.key_distribution, has_keys),

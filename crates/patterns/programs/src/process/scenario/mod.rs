@@ -145,6 +145,18 @@ impl Scenario {
         self.file.config.is_application()
     }
 
+    /// Whether its processes can be killed or suspended.
+    #[doc(hidden)]
+    pub fn is_in_simulated_time(&self) -> bool {
+        self.file.config.time == Timing::Simulated
+    }
+
+    /// Whether it has `tolerates`, although sweeps draw their faults from its `[nemesis]`.
+    #[doc(hidden)]
+    pub fn ignores_tolerates(&self) -> bool {
+        self.file.config.tolerates.is_some() && self.file.document.0.contains_key("nemesis")
+    }
+
     /// Under which file system its run has failed, if a power failure has lost anything in it.
     #[doc(hidden)]
     pub fn disk(&self) -> Option<&str> {

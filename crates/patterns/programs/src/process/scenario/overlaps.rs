@@ -17,12 +17,11 @@ pub(super) type Overlaps = BTreeSet<[&'static str; 2]>;
 
 pub(super) fn of(document: &Document) -> Overlaps {
     let stretch = |fault: &Value| {
-        let mut kinds = troubles::kinds().chain(["terminate", "kill", "suspend", "reset", "corrupt_file"]);
         let at = span(fault, "at")?;
         let wait = fault.get("upon").and_then(|upon| span(upon, "within")).unwrap_or_default();
         let last = span(fault, "until").unwrap_or(at) + wait;
         let lasts = span(fault, "for").unwrap_or_default().max(SHORTEST) + SHORTEST;
-        Some((kinds.find(|kind| fault.get(kind).is_some())?, at..last + lasts))
+        Some((troubles::fault_keys().find(|kind| fault.get(kind).is_some())?, at..last + lasts))
     };
     let faults = document.0.get("fault").and_then(Value::as_array);
     let stretches: Vec<_> = faults.into_iter().flatten().filter_map(stretch).collect();

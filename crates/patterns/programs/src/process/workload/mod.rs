@@ -41,6 +41,18 @@ impl Kind {
         matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka | Self::JobQueue)
     }
 
+    /// Whether its operations are transactions.
+    #[doc(hidden)]
+    pub fn has_transactions(self) -> bool {
+        matches!(self, Self::TxnListAppend | Self::TxnRwRegister)
+    }
+
+    /// Whether `keys` and the settings beside it choose the keys of its operations.
+    #[doc(hidden)]
+    pub fn has_keys(self) -> bool {
+        self.has_transactions() || self == Self::Kafka
+    }
+
     /// What its clients can be asked.
     pub(super) fn functions(self) -> &'static [Function] {
         use Function::*;

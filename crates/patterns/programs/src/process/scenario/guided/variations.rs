@@ -5,15 +5,12 @@ use super::Plan;
 use super::moments::{Moment, Observation, Topic};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::troubles;
 use std::collections::{BTreeMap, BTreeSet};
 use toml::{Table, Value};
 
 /// Each fault makes shrinking dearer, so a plan with more loses its last ones.
 const MOST_FAULTS: usize = 8;
-
-/// The faults whose value is their target.
-const TARGETED: [&str; 9] =
-    ["crash", "kill", "terminate", "pause", "suspend", "reset", "stall", "disk_full", "disk_error"];
 
 type Run<'a> = (&'a Plan, &'a Observation);
 
@@ -123,7 +120,7 @@ fn aim_there(fault: &mut Table) {
     for (kind, value) in fault.iter_mut() {
         match value {
             Value::Array(sides) if kind == "partition" => sides[0] = "there".into(),
-            _ if TARGETED.contains(&kind.as_str()) => *value = "there".into(),
+            _ if troubles::names_target(kind) => *value = "there".into(),
             _ => {}
         }
     }
