@@ -65,7 +65,10 @@ def handle(request: Body) -> Body:
     if info.get("error", {}).get("err_code") == STREAM_NOT_FOUND:
         print("the stream does not exist", file=sys.stderr)
         return {"value": []}
-    return {"value": [int(subject.removeprefix("set.")) for subject in accepted(info)["state"].get("subjects", {})]}
+    # While a stream has no leader, each replica answers with what it has.
+    if "cluster" in accepted(info) and not info["cluster"].get("leader"):
+        raise ConnectionError("the stream has no leader")
+    return {"value": [int(subject.removeprefix("set.")) for subject in info["state"].get("subjects", {})]}
 
 
 serve(handle, connection.cache_clear)

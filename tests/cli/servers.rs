@@ -121,6 +121,17 @@ fn a_server_that_misbehaves_gets_its_log_and_a_cure() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_server_that_is_held_up_gets_its_time_to_listen_again() {
+    for (kind, lasts) in [("pause", "800ms"), ("pause", "3s"), ("suspend", "800ms"), ("stall", "3s")] {
+        let more = format!("config.ready_within = '1s'\nfault = [{{ at = '50ms', for = '{lasts}', {kind} = 'n0' }}]");
+        let run = |flaw| Place::with(&[("s.toml", &scenario(flaw, "8s", &more))]).run(&["run", "s.toml", "--no-files"]);
+        run("'slow'").exits(PASSED);
+        says(&run("'deaf'").exits(VIOLATED), "did not listen on any port within 1s");
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn wrong_settings_of_servers_are_refused_with_their_line() {
     for (more, message) in [
         ("config.time = 'real'", "only in simulated time"),
@@ -137,6 +148,14 @@ fn wrong_settings_of_servers_are_refused_with_their_line() {
 }
 
 #[test]
+#[ignore = "needs Python 3 and NATS"]
+fn a_replica_of_nats_that_is_cut_off_is_not_taken_for_a_loss() {
+    let cut_off = "--set fault=[{at='12s',partition=['n0','rest']}] --set duration=42s --set workload.finish=22s";
+    let ran = on_examples(&Place::new(), &format!("run @nats.toml# --no-files --set variants={{}} {cut_off}"));
+    says(&ran.exits(UNKNOWN), "the last request of c1 was still open");
+}
+
+#[test]
 #[ignore = "needs Python 3 and Redis"]
 fn settings_without_effect_get_a_warning() {
     let place = Place::new();
@@ -148,6 +167,8 @@ fn settings_without_effect_get_a_warning() {
     says(&warned, "`keys` in [workload] has no effect");
     let alone = "sweep @redis.toml# --seeds 4 --quiet --set fault=[] --set config.tolerates=[\"partition\"]";
     says(&on_examples(&place, alone).exits(PASSED), "no fault had an effect in any seed");
+    let overruled = format!("{alone} --fresh --set nemesis={{kinds=[\"pause\"],keep_majority=false}}");
+    says(&on_examples(&place, &overruled), "`tolerates` in [config] has no effect beside a [nemesis]");
 }
 
 #[test]
