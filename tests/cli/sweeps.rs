@@ -264,6 +264,10 @@ fn a_merge_takes_the_changed_settings_of_its_parts() {
         let read = |out| std::fs::read_to_string(folder(out).join(file)).unwrap();
         assert_eq!(read("parts"), read("one"));
     }
+    let merge_with = |change| place.run(&["merge", folder("parts").to_str().unwrap(), "--set", change]);
+    merge_with("network.loss=2%").exits(code::VIOLATED);
+    let refused = merge_with("network.loss=9%").exits(code::BAD_INPUT);
+    assert!(refused.err.contains("did not run with --set network.loss=9%"), "{}", refused.err);
 }
 
 #[test]

@@ -179,7 +179,7 @@ pub fn main(build: Build) -> ExitCode {
             Command::Run(arguments) => run::run(&arguments.in_effect()),
             Command::Sweep(arguments) => sweep::run(&arguments.in_effect_with(sweep::Arguments::implied_change)),
             Command::Check(arguments) => check::run(&arguments.in_effect()),
-            Command::Merge(arguments) => merge::run(&arguments.in_effect()),
+            Command::Merge(arguments) => merge::run(arguments.apart()),
             Command::Bugs(arguments) => bugs::run(&arguments),
             Command::Shrink(arguments) => shrink::run(&arguments.in_effect()),
             Command::Impact(arguments) => impact::run(&arguments.in_effect()),

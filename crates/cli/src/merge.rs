@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 /// Combine the parts of a sweep into one result
 ///
 /// `faultlab sweep --shard K/N` writes the parts. All parts of one sweep must be present and complete.
+/// The settings are those of the parts, so `--set` may only repeat them.
 #[derive(clap::Args)]
 pub(super) struct Arguments {
     /// The parts: `sweep.jsonl` files, the folders that contain them, or the folder with all of these
@@ -49,7 +50,7 @@ struct Part {
     reader: Reader<BufReader<File>>,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run((arguments, given): (Arguments, Vec<String>)) -> super::Result {
     let place = match (&arguments.out, &arguments.parts[..]) {
         (_, [folder]) if folder.is_dir() && parts_in(folder).is_empty() && !folder.join(journal::NAME).exists() => {
             let help = "name the folder that has them, such as out/raft/leader_isolated";
@@ -68,7 +69,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let paths: Vec<&Path> = parts.iter().map(|part| part.path.as_path()).collect();
     files::keep_inputs(&place.join(journal::NAME), &paths)?;
     let header = Header { shard: (1, 1), ..parts[0].header.clone() };
-    files::changes::adopt(journal::stored_changes(&parts[0].path), Path::new(&header.file));
+    files::changes::adopt(changes_of(&parts[0], &given)?, Path::new(&header.file));
     let mut tally = Tally::default();
     let mut batch = Batch::new(&place)?;
     let mut failure = None;
@@ -112,6 +113,18 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     Ok(sweep::exit(&shown))
 }
 
+/// The values of `--set` with which a part ran. Others would make its results seem to be about settings that never ran.
+fn changes_of(part: &Part, given: &[String]) -> super::Result<Vec<String>> {
+    let stored = journal::stored_changes(&part.path);
+    let Some(other) = given.iter().find(|change| !stored.contains(change)) else { return Ok(stored) };
+    if stored.is_empty() && part.header.version != env!("CARGO_PKG_VERSION") {
+        output::note("--set has no effect: the results are those of the settings with which the parts ran");
+        return Ok(stored);
+    }
+    let message = format!("{} did not run with --set {other}", part.path.display());
+    Err(Failure::input(message, "leave --set out, and the settings of the parts are taken; or sweep again with it"))
+}
+
 /// What was varied and how each property broke, if the scenario is still where the parts were made, and runs as it did there.
 fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
     let unexplained = |cause: &str| {
@@ -119,6 +132,8 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
             output::note(&format!(
                 "{cause}, so the failures cannot be explained, and the commands below may not repeat them"
             ));
+        } else if header.pattern == "process" {
+            output::note(&format!("{cause}, so the summary lacks some of the faults that were not tried"));
         }
         Explanation::default()
     };
@@ -138,7 +153,7 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         let now = now.with_programs(programs::digests(&*scenario)).probed_like(header, &*scenario);
         now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
     };
-    let cause = format!("{} is missing or has changed since the sweep, or --set differs", file.display());
+    let cause = format!("{} is missing or has changed since the sweep", file.display());
     found().unwrap_or_else(|| unexplained(&cause))
 }
 

@@ -31,18 +31,20 @@ impl<A: clap::Args> WithChanges<A> {
     /// The same with one more change, for which one of the command's own options stands.
     pub(crate) fn in_effect_with(mut self, implied: impl FnOnce(&A) -> Option<&'static str>) -> A {
         self.set.extend(implied(&self.arguments).map(String::from));
-        if !self.set.is_empty() {
-            let _ = CHANGES.set(self.set);
-        }
+        let _ = CHANGES.set(self.set);
         self.arguments
+    }
+
+    /// The command's own arguments, and the changes, which are not in effect.
+    pub(crate) fn apart(self) -> (A, Vec<String>) {
+        (self.arguments, self.set)
     }
 }
 
-/// Puts the changes into effect with which an earlier command read this file, unless this command has its own.
+/// Puts the changes into effect with which an earlier command read this file.
 pub(crate) fn adopt(changes: Vec<String>, file: &Path) {
-    if !changes.is_empty() && CHANGES.set(changes).is_ok() {
-        note(super::file_of(file));
-    }
+    let _ = CHANGES.set(changes);
+    note(super::file_of(file));
 }
 
 /// The changes of this command, as they were typed.
