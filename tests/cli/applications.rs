@@ -159,6 +159,8 @@ fn a_suspension_ends_with_its_process_and_takes_none_of_the_time_to_get_ready() 
     let late = "config.services.ledger.command = 'sleep 0.5; APP serve'\nconfig.ready_within = '1s'";
     run(&place("APP say done", &format!("{late}\nfault = [{{ at = '100ms', for = '2s', suspend = 'ledger' }}]")))
         .exits(PASSED);
+    let missed = "fault = [{ at = '1s', for = '2s', kill = 'ledger' }, { at = '2s', for = '2s', suspend = 'ledger' }]";
+    says(&run(&place("APP say done", missed)).exits(PASSED), "Warning ledger has no process to suspend");
     let endless = place("APP hold", "fault = [{ at = '1s', suspend = 'ledger' }]");
     says(&run(&endless).exits(BAD_INPUT), "this fault does not say how long it lasts");
 }

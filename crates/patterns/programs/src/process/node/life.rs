@@ -25,6 +25,9 @@ pub(in super::super) const SUCCESS: &str = "exit status: 0";
 /// The note of a reset whose choice of connections may be misspelt.
 pub(super) const NO_CONNECTION: &str = "has no connection with that `peer` and `port` to reset";
 
+/// The note of a suspension without effect.
+pub(super) const NO_PROCESS: &str = "has no process to suspend";
+
 /// How shells and Java end upon `SIGTERM`.
 const TERMINATED: &str = "exit status: 143";
 
@@ -334,7 +337,7 @@ impl Remote {
     fn suspend(&mut self, ctx: &mut Context<Msg>) {
         self.life.suspensions += 1;
         if self.life.phase != Phase::Running {
-            self.seat.note(self.node, clocks(ctx), &|_| "has no process to suspend".into());
+            self.seat.note(self.node, clocks(ctx), &|_| NO_PROCESS.into());
         } else if !std::mem::replace(&mut self.life.is_suspended, true) {
             self.life.was_held_up = true;
             self.step(None, vec![Event::Suspend], ctx);

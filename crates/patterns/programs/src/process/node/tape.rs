@@ -6,7 +6,7 @@ use super::super::message::excerpt;
 use super::super::wire;
 use super::damage;
 use super::finding::is_fatal;
-use super::life::NO_CONNECTION;
+use super::life::{NO_CONNECTION, NO_PROCESS};
 use super::session::{Plan, STARTS_AGAIN};
 use super::stop::Stop;
 use faultlab_core::actor::Cue;
@@ -241,7 +241,9 @@ impl Tape {
         let mut known = Vec::new();
         let mut found = Vec::new();
         for (place, entry) in entries.iter().enumerate() {
-            let is_miss = |note: &&String| note.starts_with(damage::NO_FILE) || *note == NO_CONNECTION;
+            let is_miss = |note: &&String| {
+                note.starts_with(damage::NO_FILE) || [NO_CONNECTION, NO_PROCESS].contains(&note.as_str())
+            };
             for warning in entry.step.warnings.iter().chain(entry.step.notes.iter().filter(is_miss)) {
                 // A compiler may try to write to hundreds of files.
                 let kind: Vec<&str> = warning.split(' ').filter(|word| !word.starts_with('/')).collect();
