@@ -63,6 +63,27 @@ fn neither_jobs_nor_parts_change_a_guided_sweep() {
 }
 
 #[test]
+fn each_kind_of_fault_hits_each_server_alone_and_for_long() {
+    let three = "config.tolerates = ['kill', 'pause']\nconfig.services.store.instances = 3";
+    let text = SCENARIO.replace("config.tolerates = ['terminate']", three);
+    let place = Place::with(&[("s.toml", &text), ("store.sh", "exec sleep 100")]);
+    let mut tried = Vec::new();
+    for seed in (3..24).step_by(4).map(|seed| seed.to_string()) {
+        let run = ["run", "s.toml", "--set", "config.guided=true", "--seed", &seed, "--no-page"];
+        place.run(&[&run[..], &["--write-explicit", "plan.toml"]].concat());
+        let plan: toml::Table = place.read("plan.toml").parse().unwrap();
+        let [fault] = &plan["fault"].as_array().unwrap()[..] else { panic!("{plan}") };
+        let lasts: faultlab::prelude::Span = fault["for"].as_str().unwrap().parse().unwrap();
+        assert!(lasts.as_nanos() >= 1_000_000_000, "{plan}");
+        tried
+            .extend(["kill", "pause"].iter().filter_map(|kind| Some(format!("{kind} {}", fault.get(kind)?.as_str()?))));
+    }
+    tried.sort();
+    let all = ["kill store-1", "kill store-2", "kill store-3", "pause store-1", "pause store-2", "pause store-3"];
+    assert_eq!(tried, all);
+}
+
+#[test]
 fn a_guided_sweep_cannot_keep_to_a_nemesis() {
     let place =
         Place::with(&[("s.toml", &format!("{SCENARIO}nemesis = {{ kinds = ['kill'], keep_majority = false }}"))]);

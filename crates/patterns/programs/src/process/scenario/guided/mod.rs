@@ -5,9 +5,10 @@
 //!
 //! Seeds form families. The first generation of a family is drawn as in any sweep, and each later plan varies one of the generations
 //! before its own. So a plan depends on its number alone, and not on the jobs or the parts of a sweep. Small families bound the runs that
-//! the replay of one seed needs.
+//! the replay of one seed needs. A few seeds are set aside for [`singles`].
 
 mod moments;
+mod singles;
 mod variations;
 
 use super::file::File;
@@ -51,8 +52,8 @@ struct Plan {
 
 impl Plan {
     /// The plan that any sweep has for this seed and class, with its faults written out.
-    fn drawn(scenario: &Scenario, class: Class, seed: u64) -> Self {
-        let mut file = scenario.file.clone();
+    fn drawn(file: &File, class: Class, seed: u64) -> Self {
+        let mut file = file.clone();
         file.set("guided", false.into());
         let own = file.document.0.remove("fault");
         let bare = Scenario::new(file, None).expect("the file was read before");
@@ -93,18 +94,23 @@ fn plan(scenario: &Scenario, number: u64) -> Plan {
     if let Some(plan) = lock(&scenario.search.plans).get(&number) {
         return plan.clone();
     }
-    let rng = &mut Stream::new(number, Domain::Plan, ENTITY);
+    let rng = || Stream::new(number, Domain::Plan, ENTITY);
+    let single = singles::plan(scenario, number, &mut rng()).filter(|plan| plan.scenario().is_some());
+    let plan = single.unwrap_or_else(|| drawn_or_varied(scenario, number, &mut rng()));
+    lock(&scenario.search.plans).insert(number, plan.clone());
+    plan
+}
+
+fn drawn_or_varied(scenario: &Scenario, number: u64, rng: &mut Stream) -> Plan {
     // A healthy run shows which moments are usual.
     let class = match number % FAMILY {
         0 => Class::Calm,
         _ => rng.one_of(&[Class::Storm, Class::Storm, Class::Swarm, Class::Swarm, Class::Zombies]),
     };
-    let drawn = Plan::drawn(scenario, class, number);
+    let drawn = Plan::drawn(&scenario.file, class, number);
     let runs: Vec<_> = earlier(number).map(|earlier| (plan(scenario, earlier), observe(scenario, earlier))).collect();
     let runs: Vec<_> = runs.iter().map(|(plan, seen)| (plan, seen.get().expect("its run is over"))).collect();
-    let plan = variations::of(&runs, &drawn, rng).filter(|plan| plan.scenario().is_some()).unwrap_or(drawn);
-    lock(&scenario.search.plans).insert(number, plan.clone());
-    plan
+    variations::of(&runs, &drawn, rng).filter(|plan| plan.scenario().is_some()).unwrap_or(drawn)
 }
 
 fn observed(scenario: &Scenario, number: u64) -> Observed {

@@ -83,7 +83,7 @@ fn with_fault_beginning((plan, seen): Run<'_>, moment: &Moment, drawn: &Plan, rn
     }
     fault.insert("upon".into(), upon.into());
     if moment.is_server && rng.below(3) != 0 {
-        aim_there(&mut fault);
+        aim(&mut fault, "there");
     }
     let mut plan = plan.clone();
     // The run must stay the same up to the moment.
@@ -115,12 +115,12 @@ fn brief(rng: &mut Stream) -> Span {
     Span::from_micros(rng.below(most))
 }
 
-/// Lets the fault hit the node where its moment comes.
-fn aim_there(fault: &mut Table) {
+/// Lets the fault hit this node. `there` is the one where its moment comes.
+pub(super) fn aim(fault: &mut Table, node: &str) {
     for (kind, value) in fault.iter_mut() {
         match value {
-            Value::Array(sides) if kind == "partition" => sides[0] = "there".into(),
-            _ if troubles::names_target(kind) => *value = "there".into(),
+            Value::Array(sides) if kind == "partition" => sides[0] = node.into(),
+            _ if troubles::names_target(kind) => *value = node.into(),
             _ => {}
         }
     }
