@@ -112,7 +112,8 @@ pub(super) fn first_line(header: &Header) -> String {
 pub(super) fn stored_changes(path: &Path) -> Vec<String> {
     let first =
         |file| serde_json::Deserializer::from_reader(BufReader::new(file)).into_iter::<FirstLine>().next()?.ok();
-    File::open(path).ok().and_then(first).map(|line| line.set).unwrap_or_default()
+    // A pipe cannot be read twice.
+    path.is_file().then(|| File::open(path).ok()).flatten().and_then(first).map(|line| line.set).unwrap_or_default()
 }
 
 /// The mix of the journal in `folder`, if there is one of this version. Others are [set aside](set_aside).

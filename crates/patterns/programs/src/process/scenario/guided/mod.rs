@@ -94,14 +94,13 @@ fn plan(scenario: &Scenario, number: u64) -> Plan {
     if let Some(plan) = lock(&scenario.search.plans).get(&number) {
         return plan.clone();
     }
-    let rng = || Stream::new(number, Domain::Plan, ENTITY);
-    let single = singles::plan(scenario, number, &mut rng()).filter(|plan| plan.scenario().is_some());
-    let plan = single.unwrap_or_else(|| drawn_or_varied(scenario, number, &mut rng()));
+    let plan = singles::plan(scenario, number).unwrap_or_else(|| drawn_or_varied(scenario, number));
     lock(&scenario.search.plans).insert(number, plan.clone());
     plan
 }
 
-fn drawn_or_varied(scenario: &Scenario, number: u64, rng: &mut Stream) -> Plan {
+fn drawn_or_varied(scenario: &Scenario, number: u64) -> Plan {
+    let rng = &mut Stream::new(number, Domain::Plan, ENTITY);
     // A healthy run shows which moments are usual.
     let class = match number % FAMILY {
         0 => Class::Calm,
@@ -147,6 +146,6 @@ impl Scenario {
     /// The seeds that must run before the plan of this one is known.
     #[doc(hidden)]
     pub fn earlier_seeds(&self, seed: u64) -> Range<u64> {
-        if self.is_guided() { earlier(seed) } else { 0..0 }
+        if self.is_guided() && singles::plan(self, seed).is_none() { earlier(seed) } else { 0..0 }
     }
 }

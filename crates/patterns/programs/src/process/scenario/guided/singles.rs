@@ -3,8 +3,8 @@
 //! Drawn faults are mostly short and overlap. So they seldom leave a program alone with one fault until all its timeouts have passed.
 
 use super::super::Scenario;
-use super::{FAMILY, Plan, variations};
-use faultlab_core::engine::random::Stream;
+use super::{ENTITY, FAMILY, Plan, variations};
+use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, SpanRange};
 use faultlab_scenario::Class;
 use toml::Value;
@@ -15,7 +15,7 @@ const ROUND: u64 = 4 * FAMILY;
 const SPACING: u64 = 4;
 
 /// The plan with this number, if it is one of these.
-pub(super) fn plan(scenario: &Scenario, number: u64, rng: &mut Stream) -> Option<Plan> {
+pub(super) fn plan(scenario: &Scenario, number: u64) -> Option<Plan> {
     if number % SPACING != SPACING - 1 {
         return None;
     }
@@ -37,11 +37,12 @@ pub(super) fn plan(scenario: &Scenario, number: u64, rng: &mut Stream) -> Option
     // With one seed for all, the same server leads in each plan, and so one of them hits it.
     let calm = Plan::drawn(&scenario.file, Class::Calm, number - number % ROUND);
     let (from, until) = (calm.file.faults_from().unwrap_or_default(), calm.file.until());
+    let rng = &mut Stream::new(number, Domain::Plan, ENTITY);
     let at = from + rng.span(SpanRange::new((until - from) / 4, (until - from) / 2));
     fault.insert("at".into(), at.to_string().into());
     if let Some(lasts) = fault.get_mut("for") {
         *lasts = rng.span(SpanRange::new((until - at) / 2, until - at)).to_string().into();
     }
     variations::aim(&mut fault, &calm.file.plan(0).machines.get(NodeId(server as u32)).name);
-    Some(Plan { faults: vec![fault], ..calm })
+    Some(Plan { faults: vec![fault], ..calm }).filter(|plan| plan.scenario().is_some())
 }
