@@ -167,6 +167,38 @@ fn a_suspension_ends_with_its_process_and_takes_none_of_the_time_to_get_ready() 
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_suspension_lasts_as_long_as_the_faults_that_have_met_its_process() {
+    let long = "{ at = '1s', for = '3s', suspend = 'ledger' }";
+    let short = "{ at = '2s', for = '10ms', suspend = 'ledger' }";
+    for (others, end) in [
+        ("", "4.000"),
+        ("{ at = '1200ms', kill = 'ledger' }", "2.010"),
+        ("{ at = '900ms', for = '500ms', kill = 'ledger' }", "2.010"),
+        ("{ at = '1200ms', kill = 'ledger' }, { at = '2s', for = '2500ms', suspend = 'ledger' }", "4.500"),
+    ] {
+        let place = place("APP say done", &format!("fault = [{long}, {short}, {others}]"));
+        run(&place);
+        tells(&place, "s/story.txt", &[&format!("{end}  ledger goes on")]);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn of_two_terminations_the_grace_that_ends_first_counts() {
+    for (grace, restart) in [("3s", "3.100"), ("100ms", "2.200")] {
+        // A suspended process cannot end by itself.
+        let faults = format!(
+            "fault = [{{ at = '500ms', for = '4s', suspend = 'ledger' }}, {{ at = '1s', terminate = 'ledger' }},
+            {{ at = '2s', grace = '{grace}', terminate = 'ledger' }}]"
+        );
+        let place = place("APP say done", &faults);
+        run(&place);
+        tells(&place, "s/story.txt", &[&format!("{restart}  ledger starts again")]);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn the_end_of_a_fault_from_before_a_power_failure_does_not_end_a_later_one() {
     for (kind, end) in [("suspend", "4.000  ledger goes on"), ("kill", "4.000  ledger starts again")] {
         // The first fault begins before the power failure, or during it.
@@ -635,7 +667,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         ("APP wait_for_job only", store, UNKNOWN, "still tried in vain"),
         ("APP fetch 0 w", silent, UNKNOWN, "story.txt has its attempts"),
         ("timeout 5 APP pay || true", never_back, PASSED, "still failed when it ended"),
-        ("APP say done", never_back, PASSED, "ledger was not ready again when the run ended"),
+        ("APP say done", never_back, PASSED, "ledger was not ready again, and may be stuck: it did not listen on port"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }

@@ -153,7 +153,8 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         let now = now.with_programs(programs::digests(&*scenario)).probed_like(header, &*scenario);
         now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
     };
-    let cause = format!("{} is missing or has changed since the sweep", file.display());
+    let programs = if header.pattern == "process" { " or one of its programs" } else { "" };
+    let cause = format!("{}{programs} is missing or has changed since the sweep", file.display());
     found().unwrap_or_else(|| unexplained(&cause))
 }
 

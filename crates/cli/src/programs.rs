@@ -160,7 +160,9 @@ pub(super) fn crash_points(path: &Path, scenario: &dyn AnyScenario, from: u64) -
         let message = format!("{}: its crash points are the seeds 0 to {}", path.display(), points * ways - 1);
         return Err(Failure::input(message, "choose one of them for --from, or leave it out"));
     }
-    output::note(&format!("The healthy run changes or syncs a file {points} times. Each is tried in {ways} ways."));
+    output::note(&format!(
+        "The healthy run changes or syncs a file {points} times. Each is tried in {ways} ways, and with no other fault."
+    ));
     Ok(points * ways - from)
 }
 

@@ -56,16 +56,20 @@ impl ProcessFault {
     }
 }
 
-/// What a node is told of such a fault.
+/// What a node is told of such a fault. The `index` in the plan tells it from others of its kind.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[doc(hidden)]
 pub enum FaultNews {
     /// If it `lasts`, the node is told of its end too, unless its power fails before.
     Begins {
+        index: usize,
         fault: ProcessFault,
         lasts: bool,
     },
-    Ends(ProcessFault),
+    Ends {
+        index: usize,
+        fault: ProcessFault,
+    },
 }
 
 /// Something that a program does, and a fault waits for.

@@ -37,7 +37,7 @@ impl<P: Protocol> World<P> {
             NodeFault::Stall => self.halt_sync(node),
             NodeFault::ClockStep(by) => self.step_clock(node, *by, cause),
             NodeFault::Process(process_fault) => {
-                let news = FaultNews::Begins { fault: process_fault.clone(), lasts: self.lasts(fault) };
+                let news = FaultNews::Begins { index: fault, fault: process_fault.clone(), lasts: self.lasts(fault) };
                 self.tell_process(node, news, cause);
             }
             NodeFault::ClockDrift(_) => self.change_drift(node),
@@ -58,7 +58,7 @@ impl<P: Protocol> World<P> {
             }
             NodeFault::Stall => self.continue_sync(node),
             NodeFault::Process(ended) if self.lasts(fault) => {
-                self.tell_process(node, FaultNews::Ends(ended.clone()), cause);
+                self.tell_process(node, FaultNews::Ends { index: fault, fault: ended.clone() }, cause);
             }
             NodeFault::ClockStep(by) => self.step_clock(node, by.back(), cause),
             NodeFault::ClockDrift(_) => self.change_drift(node),

@@ -47,8 +47,8 @@ impl Signal {
             Self::Ready => "ready",
             Self::Synced(_) => "synced",
             Self::Fault(FaultNews::Begins { fault, .. }) => fault.word(),
-            Self::Fault(FaultNews::Ends(ProcessFault::Suspend)) => "resume",
-            Self::Fault(FaultNews::Ends(_)) => "may_start",
+            Self::Fault(FaultNews::Ends { fault: ProcessFault::Suspend, .. }) => "resume",
+            Self::Fault(FaultNews::Ends { .. }) => "may_start",
             Self::Segment(segment) => match segment.content {
                 None => "tcp_ack",
                 Some(Content::Open) => "tcp_open",

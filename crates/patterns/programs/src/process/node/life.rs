@@ -63,8 +63,8 @@ pub(in super::super) struct Life {
     /// Whether a fault has given it a reason to end.
     is_excused: bool,
     has_disk_error: bool,
-    /// Whether it has got `SIGTERM`, and whether it was killed for not ending then.
-    is_ending: bool,
+    /// If it has got `SIGTERM`: when its grace is over, and whether it was killed for not ending by then.
+    end_of_grace: Option<u64>,
     pub(in super::super) is_overdue: bool,
     /// Whether it has died of that signal.
     pub(in super::super) was_cut_short: bool,
@@ -73,9 +73,8 @@ pub(in super::super) struct Life {
     has_settled: bool,
     /// Its ends without such a reason.
     pub(in super::super) exits: Vec<Exit>,
-    /// How many faults `suspend` are under way, and whether they have met this process and not an earlier one.
-    suspensions: u32,
-    pub(super) is_suspended: bool,
+    /// The faults `suspend` that have met this process and still last, by their index in the plan.
+    suspensions: Vec<usize>,
     /// Whether a fault has kept it from running during its present time to get ready.
     pub(super) was_held_up: bool,
 }
@@ -98,6 +97,14 @@ impl Life {
 
     pub(in super::super) fn has_begun(&self) -> bool {
         self.launched_at.is_some()
+    }
+
+    fn is_ending(&self) -> bool {
+        self.end_of_grace.is_some()
+    }
+
+    pub(super) fn is_suspended(&self) -> bool {
+        !self.suspensions.is_empty()
     }
 
     /// The exits with a failure.
@@ -194,7 +201,7 @@ impl Remote {
         life.phase = Phase::Running;
         life.is_excused = false;
         life.has_disk_error = false;
-        life.is_ending = false;
+        life.end_of_grace = None;
         life.was_held_up = self.condition.is_held_up;
         life.unready_since.get_or_insert(now);
         self.knows_disk_is_full = false;
@@ -217,7 +224,7 @@ impl Remote {
     }
 
     pub(super) fn notice_readiness(&mut self, step: &Step, ctx: &mut Context<Msg>) {
-        if self.life.is_ready || self.life.is_ending || self.job == Job::Once {
+        if self.life.is_ready || self.life.is_ending() || self.job == Job::Once {
             return;
         }
         self.life.listens.extend(&step.listens);
@@ -271,7 +278,7 @@ impl Remote {
     pub(super) fn on_exit(&mut self, ending: &Trouble, ctx: &mut Context<Msg>) {
         let Trouble::Ended(how) = ending else { return };
         let is_done = self.job == Job::Once && how == SUCCESS && !self.life.is_excused;
-        self.life.was_cut_short = self.life.is_ending && [TERMINATED, "signal: SIGTERM"].contains(&how.as_str());
+        self.life.was_cut_short = self.life.is_ending() && [TERMINATED, "signal: SIGTERM"].contains(&how.as_str());
         // A test may check its results when it is told to stop.
         let has_failed =
             self.job.is_test() && how.starts_with("exit status") && ![SUCCESS, TERMINATED].contains(&how.as_str());
@@ -300,7 +307,7 @@ impl Remote {
         life.listens.clear();
         life.has_said_ready = false;
         life.is_ready = false;
-        life.is_suspended = false;
+        life.suspensions.clear();
         if life.is_excused {
             life.unready_since = None;
         }
@@ -327,33 +334,40 @@ impl Remote {
     fn terminate(&mut self, grace: Span, ctx: &mut Context<Msg>) {
         if self.life.phase == Phase::Running {
             self.life.is_excused = true;
-            self.life.is_ending = true;
             self.life.is_ready = false;
-            ctx.arm(Timer::Grace, grace);
+            // A second `SIGTERM` does not put off the `SIGKILL` of the first.
+            let end = ctx.steady().as_nanos().saturating_add(grace.as_nanos());
+            if self.life.end_of_grace.is_none_or(|earlier| end < earlier) {
+                self.life.end_of_grace = Some(end);
+                ctx.arm(Timer::Grace, grace);
+            }
             self.step(None, vec![Event::Terminate], ctx);
         }
     }
 
-    fn suspend(&mut self, ctx: &mut Context<Msg>) {
-        self.life.suspensions += 1;
+    fn suspend(&mut self, index: usize, ctx: &mut Context<Msg>) {
         if self.life.phase != Phase::Running {
-            self.seat.note(self.node, clocks(ctx), &|_| NO_PROCESS.into());
-        } else if !std::mem::replace(&mut self.life.is_suspended, true) {
+            return self.seat.note(self.node, clocks(ctx), &|_| NO_PROCESS.into());
+        }
+        let was_suspended = self.life.is_suspended();
+        self.life.suspensions.push(index);
+        if !was_suspended {
             self.life.was_held_up = true;
             self.step(None, vec![Event::Suspend], ctx);
         }
     }
 
-    fn resume(&mut self, ctx: &mut Context<Msg>) {
-        self.life.suspensions -= 1;
-        if self.life.suspensions == 0 && std::mem::take(&mut self.life.is_suspended) {
+    fn resume(&mut self, index: usize, ctx: &mut Context<Msg>) {
+        let was_suspended = self.life.is_suspended();
+        self.life.suspensions.retain(|lasting| *lasting != index);
+        if was_suspended && !self.life.is_suspended() {
             self.step(None, vec![Event::Resume], ctx);
         }
     }
 
     /// Its time to get ready is over. If it was held up meanwhile, it gets that time again.
     pub(super) fn on_timeout(&mut self, ctx: &mut Context<Msg>) {
-        let is_held_up = self.life.is_suspended || self.condition.is_held_up;
+        let is_held_up = self.life.is_suspended() || self.condition.is_held_up;
         if std::mem::replace(&mut self.life.was_held_up, is_held_up) {
             ctx.arm(Timer::Timeout, self.setup_timeout());
         } else if let Some(stop) = self.unready(Some(self.setup_timeout())) {
@@ -382,13 +396,13 @@ impl Remote {
 
     pub(super) fn on_fault(&mut self, news: &FaultNews, ctx: &mut Context<Msg>) {
         match news {
-            FaultNews::Begins { fault: ProcessFault::Suspend, lasts: true } => self.suspend(ctx),
-            FaultNews::Ends(ProcessFault::Suspend) => self.resume(ctx),
-            FaultNews::Begins { fault, lasts } => {
+            FaultNews::Begins { index, fault: ProcessFault::Suspend, lasts: true } => self.suspend(*index, ctx),
+            FaultNews::Ends { index, fault: ProcessFault::Suspend } => self.resume(*index, ctx),
+            FaultNews::Begins { fault, lasts, .. } => {
                 self.life.holds += u32::from(*lasts);
                 self.begin_fault(fault, ctx);
             }
-            FaultNews::Ends(_) => {
+            FaultNews::Ends { .. } => {
                 self.life.holds -= 1;
                 self.launch_if_free(ctx);
             }

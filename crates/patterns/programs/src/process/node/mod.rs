@@ -286,10 +286,11 @@ impl Actor<Msg> for Remote {
     }
 
     fn describe(&self, _: &Disk, sheet: &mut StateLines) {
-        let Life { phase, is_ready, is_suspended, after, exits, .. } = &self.life;
+        let Life { phase, is_ready, after, exits, .. } = &self.life;
+        let is_suspended = self.life.is_suspended();
         let state = (phase, is_ready, is_suspended, after, self.awaited);
         sheet.line("program", state, |words| match (phase, self.awaited) {
-            _ if *is_suspended => words.text("suspended"),
+            _ if is_suspended => words.text("suspended"),
             (_, Some((kind, _))) => words.text("has not answered ").text(kind),
             (Phase::Over, _) => words.text("has ended"),
             (Phase::Waiting, _) => match after.first() {

@@ -209,11 +209,11 @@ impl Monitor<Msg> for Conduct {
 
 /// The run may end before `ready_within` has passed, and then `nodes-keep-running` cannot tell a slow service from a stuck one.
 fn still_starts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
-    service.unready(None)?;
+    let lack = service.unready(None)?.message;
     let since = starting_since(world, service)?;
     let cure = "run longer, or lower `ready_within` in [config]";
     (since + USUAL_START <= world.now())
-        .then(|| format!("{} was not ready again when the run ended, and may be stuck; {cure}", world.info(node).name))
+        .then(|| format!("{} was not ready again, and may be stuck: it {lack}; {cure}", world.info(node).name))
 }
 
 /// A service may end and be started again, but its author should know.
