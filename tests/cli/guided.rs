@@ -44,6 +44,7 @@ fn a_fault_in_the_recovery_from_another_is_found_replayed_and_shrunk() {
     says(&place.run(&["run", "whole.toml", "--no-page"]).exits(VIOLATED), "the state is gone");
     place.run(&[&command("Shrink")[..], &["--out", "small.toml", "--runs", "40"]].concat()).exits(PASSED);
     assert_eq!(place.read("small.toml").matches("[[fault]]").count(), 2);
+    assert!(!place.read("small.toml").contains("needs less"), "shrinking tries no other seeds of programs");
 }
 
 #[test]
@@ -81,6 +82,21 @@ fn each_kind_of_fault_hits_each_server_alone_and_for_long() {
     tried.sort();
     let all = ["kill store-1", "kill store-2", "kill store-3", "pause store-1", "pause store-2", "pause store-3"];
     assert_eq!(tried, all);
+}
+
+#[test]
+fn faults_that_can_only_go_together_are_shrunk_away() {
+    let service = r#"
+case $(cat past) in sstsst | stst) echo "faultlab: always past-is-allowed false it is not" ;; esac
+printf s >> past
+trap 'printf t >> past; exit' TERM
+sleep 100 & wait
+"#;
+    let faults = "fault = [{ at = '1s', kill = 'store' }, { at = '2s', terminate = 'store' },
+        { at = '3s', kill = 'store' }, { at = '4s', terminate = 'store' }]";
+    let place = Place::with(&[("s.toml", &format!("{SCENARIO}{faults}")), ("store.sh", service)]);
+    place.run(&["shrink", "s.toml", "--out", "small.toml", "--runs", "200"]).exits(PASSED);
+    assert_eq!(place.read("small.toml").matches("[[fault]]").count(), 2);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use super::output::{self, BOLD, DIM, Failure, styled};
 use super::{Exit, interrupt, programs, progress, text};
 use faultlab_ops::{self as ops, Loaded, Progress};
 use faultlab_programs::Scenario;
-use faultlab_scenario::{AnyPattern, AnyScenario, Class, Orders, RunOptions};
+use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions};
 use faultlab_search::explore::shrink::{Budget, ShrinkError, Shrunk, Size};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -173,8 +173,10 @@ fn remarks(arguments: &Arguments, scenario: &dyn AnyScenario, shrunk: &Shrunk) -
         Class::Written => format!("seed {}", scenario.seed()),
         class => format!("seed {} of class `{class}`", scenario.seed()),
     };
-    let seed = shrunk.document.0.get("seed").and_then(toml::Value::as_integer);
-    let drawn = match seed.filter(|seed| u64::try_from(*seed) != Ok(scenario.seed())) {
+    let seed_in = |document: &Document| document.0.get("seed").and_then(toml::Value::as_integer);
+    let drawn = match seed_in(&shrunk.document).filter(|seed| u64::try_from(*seed) != Ok(scenario.seed())) {
+        // A guided plan keeps the seed of the run that it varies.
+        Some(seed) if seed_in(&scenario.document()) == Some(seed) => format!("{drawn} (its plan has seed {seed})"),
         Some(seed) => format!("{drawn} (seed {seed} needs less to violate it)"),
         None => drawn,
     };

@@ -6,10 +6,13 @@
 use super::draft::{Draft, List};
 use super::end;
 use super::search::Search;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 /// Where a list has more pieces than this, a rough search gives up.
 const ROUGH: usize = 12;
+
+/// In lists of these lengths all pairs are tried. Shorter ones are easy to read, and longer ones have too many.
+const PAIRED: RangeInclusive<usize> = 4..=8;
 
 /// Shortens a list to what is needed.
 pub(super) fn minimise(search: &mut Search<'_>, list: List) {
@@ -19,6 +22,19 @@ pub(super) fn minimise(search: &mut Search<'_>, list: List) {
 /// The same as far as it takes few runs.
 pub(super) fn roughly(search: &mut Search<'_>, list: List) {
     cut(search, list, ROUGH);
+}
+
+/// Takes away items that can only go together, such as two faults of which the second makes up for the first one's delay.
+pub(super) fn pairs(search: &mut Search<'_>, list: List) {
+    while PAIRED.contains(&search.best.list(list).len()) {
+        let places = 0..search.best.list(list).len();
+        let pairs: Vec<_> = places.flat_map(|second| (0..second).map(move |first| [first, second])).collect();
+        let change = |pair: usize, best: &Draft| best.keeping(list, |place, _| !pairs[pair].contains(&place));
+        if !search.attempt_first(pairs.len(), &change) {
+            return;
+        }
+        minimise(search, list);
+    }
 }
 
 /// The smaller pieces follow the larger ones in one list of candidates, which keeps the threads busy.

@@ -65,7 +65,7 @@ const LAST: [Pass; 4] = [
 
 /// Where runs start programs, a search can afford some dozens of them. It cuts first what makes them shorter, tries no other seeds, and
 /// repeats only the passes over the lists.
-const DEAR: [Pass; 16] = [
+const DEAR: [Pass; 17] = [
     ("repetitions", explicit),
     ("the end of the run", end::trim),
     ("faults without effect", without_effect),
@@ -81,6 +81,7 @@ const DEAR: [Pass; 16] = [
     ("numbers", numbers::simplify),
     // A fault that was moved may now do alone what needed several.
     ("faults", |search| ddmin::minimise(search, List::Faults)),
+    ("pairs of faults", |search| ddmin::pairs(search, List::Faults)),
     ("operations", |search| ddmin::minimise(search, List::Operations)),
     ("names", name),
 ];
