@@ -89,6 +89,15 @@ fn a_merged_sweep_is_explained_and_parts_of_other_programs_are_refused() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_number_of_nodes_is_refused_even_if_it_is_the_default() {
+    for nodes in ["config.nodes=3", "config.nodes=5"] {
+        let ran = place("APP say done", "").run(&["run", "s.toml", "--set", nodes]);
+        says(&ran.exits(BAD_INPUT), "give a service `instances`");
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn shrinking_does_not_make_faults_overlap() {
     let more = "config.services.ledger.instances = 2
 fault = [{ at = '2050ms', kill = 'ledger-1' }, { at = '2350ms', kill = 'ledger-2' }]";

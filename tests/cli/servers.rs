@@ -132,6 +132,14 @@ fn a_server_that_is_held_up_gets_its_time_to_listen_again() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_server_that_has_not_listened_since_its_restart_is_named() {
+    let text = scenario("'deaf'", "5s", "fault = [{ at = '1s', for = '100ms', crash = 'n0' }]");
+    let ran = Place::with(&[("s.toml", &text)]).run(&["run", "s.toml", "--no-files"]).exits(UNKNOWN);
+    says(&ran, "n0 was not ready again, and may be stuck: it did not listen on any port");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn wrong_settings_of_servers_are_refused_with_their_line() {
     for (more, message) in [
         ("config.time = 'real'", "only in simulated time"),

@@ -46,10 +46,7 @@ pub(in super::super) struct Application {
 const SPARE: &str = "if random faults left it no time, let them begin later with `from` in [config.test]";
 
 pub(in super::super) fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
-    world
-        .ids()
-        .filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
-        .filter(move |(_, remote)| remote.job == job)
+    super::programs(world).filter(move |(_, remote)| remote.job == job)
 }
 
 impl Application {

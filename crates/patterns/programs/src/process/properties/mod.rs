@@ -109,9 +109,12 @@ struct Conduct {
     is_application: bool,
 }
 
+fn programs(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
+    world.ids().filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
+}
+
 fn services(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
-    let remotes = world.ids().filter_map(|node| Some((node, world.actor::<Remote>(node)?)));
-    remotes.filter(|(_, remote)| remote.job.is_service())
+    programs(world).filter(|(_, remote)| remote.job.is_service())
 }
 
 /// Since when a service has had time to get ready. A fault may hold it up, so the time counts from the end of the last one.
@@ -142,10 +145,7 @@ fn watch_ends(world: &World<Msg>, session: &Session) {
             session.stop(node, Stop::crash_loop(recent.len(), &last.how));
         }
     }
-    let is_undisturbed = |node: &NodeId| world.incarnation(*node) == 0;
-    for (node, remote) in
-        world.ids().filter(is_undisturbed).filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
-    {
+    for (node, remote) in programs(world).filter(|(node, _)| world.incarnation(*node) == 0) {
         // A service may still be starting after a fault.
         let may_be_late = remote.job.is_test() || remote.job.is_service() && remote.life.was_ever_ready;
         if let Some(stop) = remote.unready(None).filter(|_| !may_be_late) {
@@ -198,8 +198,9 @@ impl Monitor<Msg> for Conduct {
         warnings.extend(
             services(world).filter(|_| session.stopped().is_none()).filter_map(|(node, it)| restarts(world, node, it)),
         );
-        if self.is_application && session.stopped().is_none() {
-            warnings.extend(services(world).filter_map(|(node, service)| still_starts(world, node, service)));
+        if session.stopped().is_none() {
+            let servers = programs(world).filter(|(_, remote)| remote.job.is_service() || remote.job == Job::Server);
+            warnings.extend(servers.filter_map(|(node, server)| still_starts(world, node, server)));
         }
         if !warnings.is_empty() {
             findings.remark(Remark::warning(&warnings));

@@ -80,7 +80,7 @@ pub(super) fn problems(file: &File, text: &str) -> Vec<Problem> {
     }
     let needed = file.until() + file.load.quiet();
     if file.config.is_application() {
-        problems.extend(timetable_problem(file, text));
+        problems.extend(usual_nodes_problem(text).or_else(|| timetable_problem(file, text)));
     } else if needed >= file.duration {
         let message = format!("the run ends at {}, but the workload needs more than {needed}", file.duration);
         let help = "run longer, or choose a shorter `until` or `finish` in [workload]";
@@ -93,6 +93,16 @@ pub(super) fn problems(file: &File, text: &str) -> Vec<Problem> {
         Some(Problem::new(at, format!("`{ask}` is no operation of this workload"), cure))
     }));
     problems
+}
+
+/// An application has no `nodes`. Its settings cannot tell that they were given with their default value, but the text can.
+fn usual_nodes_problem(text: &str) -> Option<Problem> {
+    let at = DeTable::parse(text).ok()?.get_ref().get("config")?.get_ref().get("nodes")?.span();
+    Some(Problem::new(
+        at,
+        "`nodes` does not go together with [config.services]",
+        "give a service `instances`".to_owned(),
+    ))
 }
 
 /// Why the test and its final check do not fit into the run.
