@@ -274,13 +274,13 @@ pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
         ("driver", !config.driver.is_empty(), "[config.test] takes the place of a driver"),
         ("client", config.client.is_some(), "[config.test] takes the place of a client"),
         ("program", !config.program.is_empty(), "make each program a service"),
-        ("nodes", config.nodes != usual.nodes, "give a service `instances`"),
+        ("nodes", config.nodes != usual.nodes, IN_PLACE_OF_NODES),
         ("ready", config.ready != usual.ready, "give each service its `port`"),
         ("topology", config.topology != usual.topology, "leave it out"),
         ("time", config.time != Timing::Simulated, "leave it out: sockets and disks exist only in simulated time"),
     ] {
         if is_given {
-            found.add(&[key], format!("`{key}` does not go together with [config.services]"), help);
+            found.add(&[key], conflict(key), help);
         }
     }
     if *load != Load::default() {
@@ -288,6 +288,13 @@ pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
         found.0.push(Mistake::at(["workload"], "an application has no workload", help));
     }
     found.0
+}
+
+pub(super) const IN_PLACE_OF_NODES: &str = "give a service `instances`";
+
+/// The message for a setting of the short form in an application.
+pub(super) fn conflict(key: &str) -> String {
+    format!("`{key}` does not go together with [config.services]")
 }
 
 /// A round in `after`, with its first service at its end again.

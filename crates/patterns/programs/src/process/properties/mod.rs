@@ -195,10 +195,8 @@ impl Monitor<Msg> for Conduct {
             .extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
         warnings.extend(unused::warnings(session));
         warnings.extend(world.ids().find_map(|node| stray(world, node)));
-        warnings.extend(
-            services(world).filter(|_| session.stopped().is_none()).filter_map(|(node, it)| restarts(world, node, it)),
-        );
         if session.stopped().is_none() {
+            warnings.extend(services(world).filter_map(|(node, service)| restarts(world, node, service)));
             let servers = programs(world).filter(|(_, remote)| remote.job.is_service() || remote.job == Job::Server);
             warnings.extend(servers.filter_map(|(node, server)| still_starts(world, node, server)));
         }

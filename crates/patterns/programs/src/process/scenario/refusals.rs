@@ -1,5 +1,6 @@
 //! What other scenarios may say and one of programs may not.
 
+use super::super::application::{IN_PLACE_OF_NODES, conflict};
 use super::super::settings::Timing;
 use super::super::workload::Op;
 use super::file::File;
@@ -98,11 +99,7 @@ pub(super) fn problems(file: &File, text: &str) -> Vec<Problem> {
 /// An application has no `nodes`. Its settings cannot tell that they were given with their default value, but the text can.
 fn usual_nodes_problem(text: &str) -> Option<Problem> {
     let at = DeTable::parse(text).ok()?.get_ref().get("config")?.get_ref().get("nodes")?.span();
-    Some(Problem::new(
-        at,
-        "`nodes` does not go together with [config.services]",
-        "give a service `instances`".to_owned(),
-    ))
+    Some(Problem::new(at, conflict("nodes"), IN_PLACE_OF_NODES.to_owned()))
 }
 
 /// Why the test and its final check do not fit into the run.
