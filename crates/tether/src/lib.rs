@@ -28,7 +28,7 @@ pub use launch::{Launch, init};
 pub use machine::{Content, DiskRequest, Event, Machine, Packet};
 pub use piped::{real, told};
 pub use traced::{CAN_SIMULATE, simulated_on};
-pub use trouble::Trouble;
+pub use trouble::{Notice, Trouble};
 
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddrV4;
@@ -88,9 +88,9 @@ pub struct Step {
     /// When it needs a step even without input, by its monotonic clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wake: Option<u64>,
-    /// What its user should know, each as a sentence without its subject.
+    /// What its user should know.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Notice>,
     /// What its machine did besides, each as a sentence without its subject. The host adds these.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

@@ -1,7 +1,31 @@
-//! Why a program cannot continue.
+//! Why a program cannot continue, and what else its user should know.
 
 use serde::{Deserialize, Serialize};
 use std::{fmt, io};
+
+/// Something that a program met, and its user should know.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Notice {
+    /// The simulation differed from Linux in a way that may hide or cause a finding.
+    Doubt(String),
+    /// This cannot change what the verdict means.
+    #[serde(untagged)]
+    Remark(String),
+}
+
+impl Notice {
+    /// Whether the verdict of its run cannot be trusted.
+    pub fn is_doubt(&self) -> bool {
+        matches!(self, Self::Doubt(_))
+    }
+
+    /// A sentence without its subject.
+    pub fn text(&self) -> &str {
+        let (Self::Doubt(text) | Self::Remark(text)) = self;
+        text
+    }
+}
 
 /// Why a program cannot continue. It is displayed as a sentence without its subject.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

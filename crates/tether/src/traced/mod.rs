@@ -51,7 +51,7 @@ pub(crate) use start::submit;
 
 use crate::folder::lock;
 use crate::output::Output;
-use crate::{Clocks, Event, Machine, Program, Step, Trouble};
+use crate::{Clocks, Event, Machine, Notice, Program, Step, Trouble};
 use clock::Clock;
 use group::Group;
 use nix::errno::Errno;
@@ -59,6 +59,7 @@ use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng;
 use std::collections::BTreeMap;
+use std::mem::discriminant;
 use std::path::PathBuf;
 use std::process::Child;
 use std::sync::{Arc, Mutex};
@@ -74,8 +75,8 @@ const SLACK: u64 = 100_000;
 /// The processes that outlive the first one get at most so many turns.
 const LAST_TURNS: u32 = 16;
 
-/// A program that tries one address or path after the other would get a warning for each.
-const MOST_WARNINGS: usize = 16;
+/// A program that tries one address or path after the other would get a notice for each.
+const MOST_NOTICES: usize = 16;
 
 struct Tracer {
     group: Group,
@@ -132,7 +133,7 @@ struct Tracer {
     must_switch: bool,
     private: private::Private,
     output: Output,
-    warned: Vec<String>,
+    warned: Vec<Notice>,
     step_begun: Instant,
     watch: Arc<watchdog::Watch>,
     /// Keeps the pipes of output and log open. Nothing passes through them: the tracer copies from the program's memory.
@@ -269,20 +270,22 @@ impl Tracer {
         woken
     }
 
-    fn warn(&mut self, warning: String) {
-        if self.warned.len() < MOST_WARNINGS && !self.warned.contains(&warning) {
-            self.warned.push(warning.clone());
-            self.output.step.warnings.push(warning);
+    /// Each kind has its own limit, so that remarks cannot crowd out a doubt.
+    fn report(&mut self, notice: Notice) {
+        let alike = self.warned.iter().filter(|known| discriminant(*known) == discriminant(&notice));
+        if alike.count() < MOST_NOTICES && !self.warned.contains(&notice) {
+            self.warned.push(notice.clone());
+            self.output.step.warnings.push(notice);
         }
     }
 
-    /// The program did something that the tracer does not control.
+    fn doubt(&mut self, text: String) {
+        self.report(Notice::Doubt(text));
+    }
+
+    /// The program did something that the tracer does not control. The run is still one that Linux allows.
     fn escaped(&mut self, deed: &str) {
-        let warning = format!("{deed}, so this run may not repeat; check it with --verify");
-        if !self.warned.contains(&warning) {
-            self.warned.push(warning.clone());
-            self.output.step.warnings.push(warning);
-        }
+        self.report(Notice::Remark(format!("{deed}, so this run may not repeat; check it with --verify")));
     }
 }
 

@@ -162,7 +162,7 @@ impl Tracer {
         thread.registers = ptrace::getregs(thread.id)?;
         thread.is_repeating = false;
         if self.watch.was_asleep() {
-            self.escaped(&format!("waited in system call {}, which is not simulated", thread.call()));
+            self.doubt(format!("waited in system call {}, which is not simulated", thread.call()));
             return Ok(State::Parked(Wait::Kernel));
         }
         if self.threads.is_empty() {

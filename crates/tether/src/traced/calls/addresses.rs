@@ -65,8 +65,8 @@ pub(super) fn peer(tracer: &mut Tracer, thread: &Thread, place: [u64; 2]) -> Res
     if tracer.network.can_reach(*peer.ip()) {
         return Ok(peer);
     }
-    tracer
-        .warn(format!("could not reach {peer}, which is outside the run; name a node, such as n0, or switch this off"));
+    let cure = "name a node, such as n0, or switch this off";
+    tracer.doubt(format!("could not reach {peer}, which is outside the run; {cure}"));
     Err(Errno::ENETUNREACH.into())
 }
 

@@ -30,7 +30,7 @@ pub(super) fn futex(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         // Waiters must expect spurious wake-ups, so waking them serves as well as moving them to another futex.
         libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => usize::MAX,
         _ => {
-            tracer.warn(format!("was refused futex operation {operation}, which is not simulated"));
+            tracer.doubt(format!("was refused futex operation {operation}, which is not simulated"));
             return Err(Errno::ENOSYS.into());
         }
     };

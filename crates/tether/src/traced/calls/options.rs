@@ -65,7 +65,7 @@ pub(super) fn set(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     if !is_known(option(thread)) {
         if !tracer.network.sockets[socket].is_netlink {
             let (level, name) = option(thread);
-            tracer.warn(format!(
+            tracer.doubt(format!(
                 "was refused socket option {name} of level {level}, which is not simulated; switch it off if the program needs it"
             ));
         }

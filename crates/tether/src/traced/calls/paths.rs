@@ -132,7 +132,7 @@ fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
     }
     let text = path.display().to_string();
     if !OPTIONAL.iter().any(|part| text.contains(part)) {
-        tracer.warn(format!("could not change {text}, which is outside its folder; give it a relative path"));
+        tracer.doubt(format!("could not change {text}, which is outside its folder; give it a relative path"));
     }
     Err(Errno::EROFS.into())
 }

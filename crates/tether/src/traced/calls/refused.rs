@@ -35,7 +35,7 @@ pub(super) fn refuse(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         (_, Some(name)) => (format!("was refused `{name}`, which is not simulated"), Errno::ENOSYS),
         _ => (format!("was refused system call {}, which is not simulated", thread.call()), Errno::ENOSYS),
     };
-    tracer.warn(warning);
+    tracer.doubt(warning);
     Err(error.into())
 }
 

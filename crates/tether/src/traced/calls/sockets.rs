@@ -1,6 +1,7 @@
 //! Making, naming and connecting sockets. [`network`](crate::traced::network) says what they really are.
 
 use super::{Answer, Failure, PASS, addresses, files, interfaces, returns, transfer, unix};
+use crate::Notice;
 use crate::traced::Tracer;
 use crate::traced::descriptors::{self, Target};
 use crate::traced::network::{self, DOOR, Phase, UNBOUND};
@@ -31,7 +32,7 @@ pub(super) fn socket(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
             return Err(Errno::EPROTONOSUPPORT.into());
         }
         _ => {
-            tracer.warn("was refused a socket that is neither TCP nor UDP over IPv4; use one of these".into());
+            tracer.doubt("was refused a socket that is neither TCP nor UDP over IPv4; use one of these".into());
             return Err(Errno::EACCES.into());
         }
     };
@@ -64,7 +65,8 @@ pub(super) fn bind(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         return Err(Errno::EINVAL.into());
     }
     if !tracer.network.is_own(*local.ip()) {
-        tracer.warn(format!("could not listen on {local}, which is not its address; use 0.0.0.0 or {{address}}"));
+        let text = format!("could not listen on {local}, which is not its address; use 0.0.0.0 or {{address}}");
+        tracer.report(Notice::Remark(text));
         return Err(Errno::EADDRNOTAVAIL.into());
     }
     take_address(tracer, thread, socket, local)?;
@@ -156,9 +158,9 @@ pub(super) fn connect(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         Phase::New => {
             let peer = addresses::peer(tracer, thread, [address, length])?;
             if peer.ip().is_loopback() && tracer.network.owner(false, UNBOUND, peer).is_none() {
-                tracer.warn(format!(
+                tracer.report(Notice::Remark(format!(
                     "found no listener on {peer}; loopback stays within the node, so name a node such as n0"
-                ));
+                )));
             }
             addresses::call_private(tracer, thread, libc::SYS_connect, file, DOOR)?;
             tracer.network.open(number, peer)?;

@@ -77,7 +77,7 @@ pub(super) fn send(tracer: &mut Tracer, thread: &mut Thread, number: usize, mut 
         return send_datagram(tracer, thread, number);
     }
     if files::message_flags(thread) & libc::MSG_OOB != 0 {
-        tracer.warn("was refused urgent data of TCP, which is not simulated".into());
+        tracer.doubt("was refused urgent data of TCP, which is not simulated".into());
         return Err(Errno::EOPNOTSUPP.into());
     }
     let room = match socket.stream.as_ref().filter(|stream| !stream.has_closed) {

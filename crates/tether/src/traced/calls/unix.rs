@@ -110,7 +110,8 @@ pub(super) fn guard(tracer: &mut Tracer, thread: &Thread) -> Result<(), Failure>
     }
     let text = path.display().to_string();
     if path.exists() && !OPTIONAL.iter().any(|name| text.ends_with(name)) {
-        tracer.warn(format!("could not reach the socket {text}, which is outside the run; start its server on a node"));
+        tracer
+            .doubt(format!("could not reach the socket {text}, which is outside the run; start its server on a node"));
     }
     Err(Errno::ENOENT.into())
 }

@@ -17,7 +17,7 @@ use std::io::{self, Write};
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use tether::{Clocks, Content, DiskRequest, Event, Packet, Step};
+use tether::{Clocks, Content, DiskRequest, Event, Notice, Packet, Step};
 
 const VERSION: u32 = 2;
 
@@ -235,16 +235,27 @@ impl Tape {
         lock(&self.entries).iter().any(|entry| entry.step.opened.contains(name))
     }
 
-    /// Each warning once, whatever its path, with the first node that caused it and the last line that this node had logged by then.
+    /// Where the simulation differed from Linux in a way that may hide or cause a finding.
+    pub(in super::super) fn doubts(&self) -> Vec<String> {
+        self.notices(|step| step.warnings.iter().filter(|it| it.is_doubt()).map(Notice::text).collect())
+    }
+
+    /// The remarks, which cannot change what the verdict means.
     pub(in super::super) fn warnings(&self) -> Vec<String> {
+        self.notices(|step| {
+            let is_miss = |note: &&str| note.starts_with(damage::NO_FILE) || [NO_CONNECTION, NO_PROCESS].contains(note);
+            let misses = step.notes.iter().map(String::as_str).filter(is_miss);
+            step.warnings.iter().filter(|it| !it.is_doubt()).map(Notice::text).chain(misses).collect()
+        })
+    }
+
+    /// Each text once, whatever its path, with the first node that caused it and the last line that this node had logged by then.
+    fn notices(&self, texts: fn(&Step) -> Vec<&str>) -> Vec<String> {
         let entries = lock(&self.entries);
         let mut known = Vec::new();
         let mut found = Vec::new();
         for (place, entry) in entries.iter().enumerate() {
-            let is_miss = |note: &&String| {
-                note.starts_with(damage::NO_FILE) || [NO_CONNECTION, NO_PROCESS].contains(&note.as_str())
-            };
-            for warning in entry.step.warnings.iter().chain(entry.step.notes.iter().filter(is_miss)) {
+            for warning in texts(&entry.step) {
                 // A compiler may try to write to hundreds of files.
                 let kind: Vec<&str> = warning.split(' ').filter(|word| !word.starts_with('/')).collect();
                 if known.contains(&kind) {
@@ -331,5 +342,14 @@ mod tests {
         tape.write(&mut written).unwrap();
         assert_eq!(String::from_utf8(written).unwrap(), STORED);
         assert!(tape.read(&mut &STORED.as_bytes()[..60]).is_err(), "a tape that is cut off is refused");
+    }
+
+    #[test]
+    fn a_stored_warning_without_a_kind_is_a_remark() {
+        let tape = Tape::default();
+        let stored = STORED.replace(r#""wake":9"#, r#""warnings":["slept",{"doubt":"was refused"}]"#);
+        tape.read(&mut stored.as_bytes()).unwrap();
+        assert_eq!(tape.warnings(), ["n1 slept"]);
+        assert_eq!(tape.doubts(), ["n1 was refused"]);
     }
 }
