@@ -34,14 +34,19 @@ pub(crate) fn parent() -> PathBuf {
 /// The folders within that of a machine. The program works in the first.
 pub(crate) const HOME: &str = "home";
 pub(crate) const TEMPORARY: &str = "tmp";
+/// The home folder of its user.
+pub(crate) const USER: &str = "user";
 pub(crate) const RUN: &str = "run";
 pub(crate) const SHARED_MEMORY: &str = "shm";
 /// Has removed files for as long as a power failure may bring them back.
 pub(crate) const TRASH: &str = "trash";
 
 /// Those that lie on the disk, and those that a power failure empties.
-pub(crate) const STORED: [&str; 2] = [HOME, TEMPORARY];
+pub(crate) const STORED: [&str; 3] = [HOME, TEMPORARY, USER];
 const IN_MEMORY: [&str; 3] = [RUN, SHARED_MEMORY, TRASH];
+
+/// All programs share these folders in a user's home. A machine has its own, so that its programs can add to them.
+const SHARED_IN_USER: [&str; 5] = [".cache", ".config", ".local", ".local/share", ".local/state"];
 
 /// The rules for what a power failure may do to changes that were not synced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,6 +93,7 @@ impl Folder {
         let root = if cfg!(unix) { temporary.path().canonicalize()? } else { temporary.path().into() };
         set_mode(&root, 0o755)?;
         STORED.iter().chain(&IN_MEMORY).try_for_each(|name| make_folder(&root.join(name)))?;
+        SHARED_IN_USER.iter().try_for_each(|name| make_folder(&root.join(USER).join(name)))?;
         set_mode(&root.join(HOME), 0o755)?;
         let journal = Arc::new(Mutex::new(Journal::new(&root)));
         Ok(Self { home: root.join(HOME), owner: None, journal, _temporary: temporary })

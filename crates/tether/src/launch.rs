@@ -17,6 +17,10 @@ pub(crate) const PIPED: &str = "--tether-piped";
 pub(crate) const KEEPER: &str = "--tether-keeper";
 pub(crate) const JANITOR: &str = "--tether-janitor";
 
+/// `HOME` in simulated time. `mkdir -p` walks down by relative names, so the path has only one part.
+#[cfg(unix)]
+pub(crate) const USER_HOME: &str = "/faultlab-home";
+
 /// The variables that a program inherits. Windows programs do not start without the last one.
 const INHERITED: [&str; 4] = ["PATH", "HOME", "LANG", "SystemRoot"];
 
@@ -75,10 +79,7 @@ impl Launch {
         command.env_clear().envs(inherited).env("TZ", "UTC");
         #[cfg(unix)]
         if role == TRACED {
-            command.env("LANG", "C.UTF-8").env("PATH", Self::inherited_path());
-            let user = folder.owner.map_or_else(nix::unistd::geteuid, |(user, _)| user.into());
-            // The shell's variable is only for a user without an entry, as in some containers.
-            command.envs(nix::unistd::User::from_uid(user).ok().flatten().map(|user| ("HOME", user.dir)));
+            command.env("LANG", "C.UTF-8").env("PATH", Self::inherited_path()).env("HOME", USER_HOME);
         }
         command.envs(self.env.iter().cloned());
         command.stdin(Stdio::piped()).stdout(Stdio::piped());

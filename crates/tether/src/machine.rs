@@ -16,7 +16,7 @@ pub struct Machine {
     pub address: Ipv4Addr,
     /// All machines that it can reach.
     pub hosts: Vec<(String, Ipv4Addr)>,
-    /// Whether its disk is simulated too. The program can then write only in its folder.
+    /// Whether its disk is simulated too.
     pub has_disk: bool,
     /// Whether standard output goes to the log, as that of a server does.
     pub logs_output: bool,

@@ -5,6 +5,7 @@
 use super::Tracer;
 use super::clock::SECOND;
 use super::thread::Thread;
+use crate::launch::USER_HOME;
 use nix::libc::{CLOCK_MONOTONIC, SYS_openat};
 use nix::unistd::Pid;
 use rand_chacha::rand_core::Rng;
@@ -71,6 +72,11 @@ impl Tracer {
             "/etc/hosts" => {
                 let hosts = self.machine.hosts.iter().map(|(name, address)| format!("{address} {name}\n"));
                 format!("127.0.0.1 localhost\n{}", String::from_iter(hosts))
+            }
+            // Java takes the home folder from here.
+            "/etc/passwd" => {
+                let real = format!(":{}:", self.places.real_home.as_ref()?.display());
+                std::fs::read_to_string(&path).ok()?.replace(&real, &format!(":{USER_HOME}:"))
             }
             "/etc/hostname" | "/proc/sys/kernel/hostname" => format!("{}\n", self.machine.name),
             "/proc/uptime" => format!("{}.00 0.00\n", self.clock.read(CLOCK_MONOTONIC) / SECOND),

@@ -60,7 +60,6 @@ use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng;
 use std::collections::BTreeMap;
 use std::mem::discriminant;
-use std::path::PathBuf;
 use std::process::Child;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -109,9 +108,7 @@ struct Tracer {
     descriptors: descriptors::Descriptors,
     input: input::Input,
     network: network::Network,
-    /// The names of the Unix sockets that the program has made.
-    unix_names: Vec<PathBuf>,
-    /// The abstract names that it has used for them.
+    /// The abstract names that the program has used for Unix sockets.
     abstract_names: Vec<Vec<u8>>,
     /// Whether it has given one of them a timeout.
     has_unix_timeouts: bool,

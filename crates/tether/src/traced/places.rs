@@ -1,7 +1,10 @@
 //! The folders that belong to a machine: what its program calls them, and where they really are.
 
 use super::clock::{EPOCH, SECOND};
-use crate::folder::{HOME, RUN, SHARED_MEMORY, STORED, TEMPORARY};
+use crate::Folder;
+use crate::folder::{HOME, RUN, SHARED_MEMORY, STORED, TEMPORARY, USER};
+use crate::launch::USER_HOME;
+use nix::unistd::{User, geteuid};
 use rustix::fs::{AtFlags, CWD, Timespec, Timestamps, utimensat};
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -9,27 +12,44 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The name of each folder for the program, and within the real folder of the machine.
-const FOLDERS: [(&str, &str); 5] =
-    [("/var/lib/faultlab", HOME), ("/dev/shm", SHARED_MEMORY), ("/run", RUN), ("/var/run", RUN), ("/tmp", TEMPORARY)];
+const FOLDERS: [(&str, &str); 7] = [
+    ("/var/lib/faultlab", HOME),
+    ("/dev/shm", SHARED_MEMORY),
+    ("/run", RUN),
+    ("/var/run", RUN),
+    ("/tmp", TEMPORARY),
+    ("/var/tmp", TEMPORARY),
+    (USER_HOME, USER),
+];
 
 pub(super) struct Places {
     root: PathBuf,
     has_disk: bool,
+    /// The real home folder of the program's user, which may have its libraries.
+    pub(super) real_home: Option<PathBuf>,
 }
 
 impl Places {
-    pub(super) fn new(root: PathBuf, has_disk: bool) -> Self {
-        Self { root, has_disk }
+    pub(super) fn new(folder: &Folder, has_disk: bool) -> Self {
+        let user = User::from_uid(folder.owner.map_or_else(geteuid, |(user, _)| user.into())).ok().flatten();
+        // The shell's variable is only for a user without an entry, as in some containers.
+        Self { root: folder.root().into(), has_disk, real_home: user.map(|it| it.dir).or_else(std::env::home_dir) }
     }
 
-    /// Where a path of the program really leads, if that is into its machine.
+    /// Where a path of the program really leads, if that is not where the kernel would look.
     pub(super) fn real(&self, path: &Path) -> Option<PathBuf> {
-        let (folder, rest) =
-            FOLDERS.iter().find_map(|(name, folder)| Some((*folder, path.strip_prefix(name).ok()?)))?;
+        let (name, folder, rest) =
+            FOLDERS.iter().find_map(|(name, folder)| Some((name, *folder, path.strip_prefix(name).ok()?)))?;
         let first = Path::new(rest.components().next().map_or("".as_ref(), |part| part.as_os_str()));
-        let inside = self.root.join(folder);
+        let mut inside = self.root.join(folder);
         match folder {
-            TEMPORARY if !self.has_disk || !inside.join(first).exists() && is_installed(first) => return None,
+            TEMPORARY if !inside.join(first).exists() && is_installed(name, first) => return None,
+            // What the machine lacks is read from the real home.
+            USER => {
+                let lacking = rest.ancestors().take_while(|part| !inside.join(part).exists()).last();
+                let real = self.real_home.clone().filter(|real| lacking.is_some_and(|part| real.join(part).exists()));
+                inside = real.unwrap_or(inside);
+            }
             SHARED_MEMORY if first != Path::new("") && Path::new("/dev/shm").join(first).is_dir() => return None,
             RUN if is_mounted(rest) => return None,
             // Packages make a folder for their sockets, as PostgreSQL does.
@@ -53,7 +73,7 @@ impl Places {
     /// Dates the files that have a real time of change, because the host made or restored them, at the beginning of the run.
     pub(super) fn backdate(&self) {
         let Ok(created) = self.root.metadata().and_then(|root| root.modified()) else { return };
-        let mut open: Vec<PathBuf> = FOLDERS.iter().map(|(_, folder)| self.root.join(folder)).collect();
+        let mut open: Vec<PathBuf> = STORED.iter().chain(&[RUN, SHARED_MEMORY]).map(|it| self.root.join(it)).collect();
         while let Some(path) = open.pop() {
             let Ok(file) = path.symlink_metadata() else { continue };
             if file.is_dir() {
@@ -86,10 +106,10 @@ pub(super) fn set_times(path: &Path, time: u64) {
     let _ = utimensat(CWD, path, &Timestamps { last_access: time, last_modification: time }, flags);
 }
 
-/// Whether a name in the real `/tmp` may be a program or its files. The sockets and lock files of real servers are not.
-fn is_installed(name: &Path) -> bool {
+/// Whether a name in a real temporary folder may be a program or its files. The sockets and lock files of real servers are not.
+fn is_installed(folder: &str, name: &Path) -> bool {
     let is_hidden = name.as_os_str().as_encoded_bytes().starts_with(b".");
-    Path::new("/tmp").join(name).metadata().is_ok_and(|file| file.is_dir() || file.is_file() && !is_hidden)
+    Path::new(folder).join(name).metadata().is_ok_and(|file| file.is_dir() || file.is_file() && !is_hidden)
 }
 
 /// The same for a path within `/run`, where NixOS links to its programs and desktops mount their disks.

@@ -74,7 +74,7 @@ pub fn simulated_on(
 ) -> Result<Box<dyn Program>, Trouble> {
     let (watch, core) = (watchdog::Watch::new(), affinity::pin());
     calls::raise_own_file_limit();
-    let places = Places::new(folder.root().into(), machine.has_disk);
+    let places = Places::new(folder, machine.has_disk);
     places.backdate();
     let (reader, writer) = io::pipe()?;
     let mut command = launch.prepare(TRACED, folder)?;
@@ -110,7 +110,6 @@ pub fn simulated_on(
         descriptors: standard_streams(machine, folder, &child, &reader)?,
         input: Input::new(reader, writer)?,
         network: Network::new(machine, &private, seed)?,
-        unix_names: Vec::new(),
         abstract_names: Vec::new(),
         has_unix_timeouts: false,
         has_file_owners: false,
@@ -148,7 +147,10 @@ fn standard_streams(
     descriptors.add(&fstat(input)?, Target::Input);
     descriptors.add(&fstat(output)?, if machine.logs_output { Target::Log } else { Target::Output });
     descriptors.add(&fstat(log)?, Target::Log);
-    let log_file = File::create(folder.root().join(RUN).join(LOG_FILE))?;
+    let path = folder.root().join(RUN).join(LOG_FILE);
+    // An earlier program may have left a link to a file outside in its place.
+    let _ = std::fs::remove_file(&path);
+    let log_file = File::create_new(path)?;
     descriptors.add(&fstat(&log_file)?, Target::Log);
     // A program under another user may open its streams again, as `/dev/stderr`.
     for stream in [log_file.as_fd(), output.as_fd(), log.as_fd(), input.as_fd()] {

@@ -1,6 +1,6 @@
 //! The contents of files on a simulated disk. Each change goes into the journal, and a sync waits for the host.
 
-use super::{Answer, Failure, PASS, files, returns};
+use super::{Answer, Failure, PASS, files, paths, returns};
 use crate::DiskRequest;
 use crate::folder::lock;
 use crate::traced::journal::{Edit, Scope};
@@ -59,7 +59,7 @@ impl Stored {
         let path = PathBuf::from(tracer.machine.has_disk.then(|| format!("/proc/{}/fd/{descriptor}", thread.id))?);
         let name = tracer.places.stored_name(&path.read_link().ok()?)?;
         // The kernel names a file of `O_TMPFILE` after its inode, which differs from run to run.
-        let name = if name.ends_with(" (deleted)") { "a file without a name".into() } else { name };
+        let name = if name.ends_with(paths::DELETED) { "a file without a name".into() } else { name };
         Some(Self { metadata: path.metadata().ok()?, name, path })
     }
 

@@ -1,4 +1,7 @@
 //! The names of files on a simulated disk, and the guard that keeps a program from changing anything outside its machine.
+//!
+//! A call that may change a file reaches the kernel only after the guard has seen that file. If the tracer does not find it, the call
+//! fails here, because a path through `/proc/self` may lead the program elsewhere.
 
 use super::disk::{self, Stored};
 use super::{Answer, Failure, PASS, channels, returns};
@@ -23,8 +26,8 @@ const OWN_SETTINGS: [&str; 3] = ["comm", "coredump_filter", "oom_score_adj"];
 /// Runtimes try these and do without them, so a refusal needs no warning.
 const OPTIONAL: [&str; 5] = ["/dev/tty", "__pycache__", "hsperfdata_", ".pytest_cache", "pytest-cache-files-"];
 
-/// A program without a simulated disk may change real files, but not those that configure the real machine.
-const SYSTEM: [&str; 5] = ["/proc", "/sys", "/dev", "/etc", "/boot"];
+/// How `/proc` marks a file without a name.
+pub(super) const DELETED: &str = " (deleted)";
 
 /// The most symbolic links in a row, as in Linux.
 const MOST_LINKS: usize = 40;
@@ -80,8 +83,9 @@ fn in_proc(thread: &Thread, base: i32, path: &Path) -> PathBuf {
 
 /// The real place of a path that is relative to a descriptor. Its last part need not exist.
 pub(super) fn resolve(thread: &Thread, base: i32, path: &Path, follows: bool) -> nix::Result<PathBuf> {
-    // An empty path means the base itself, which is a link in `/proc`.
-    let follows = follows || path.components().all(|part| part.as_os_str() == ".");
+    // The kernel follows a link before a last `/` or `/.`. An empty path means the base itself, which is a link in `/proc`.
+    let last = path.as_os_str().as_bytes().rsplit(|byte| *byte == b'/').next();
+    let follows = follows || matches!(last, Some(b"" | b"."));
     let mut path = in_proc(thread, base, path);
     let real = |path: &Path| path.canonicalize().map_err(|error| Errno::from_raw(error.raw_os_error().unwrap_or(0)));
     for _ in 0..MOST_LINKS {
@@ -126,8 +130,7 @@ fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
     if tracer.private.contains(path) || path.starts_with("/proc") && !is_own_in_proc(tracer, path) {
         return Err(Errno::EACCES.into());
     }
-    let is_free = !tracer.machine.has_disk && !SYSTEM.iter().any(|folder| path.starts_with(folder));
-    if is_free || tracer.places.shown(path).is_some() || is_own_in_proc(tracer, path) {
+    if tracer.places.shown(path).is_some() || is_own_in_proc(tracer, path) {
         return Ok(());
     }
     let text = path.display().to_string();
@@ -135,6 +138,15 @@ fn guard(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
         tracer.doubt(format!("could not change {text}, which is outside its folder; give it a relative path"));
     }
     Err(Errno::EROFS.into())
+}
+
+/// The same for a file that must exist. One that is open may have no name, and must be guarded all the same.
+fn guard_existing(tracer: &mut Tracer, path: &Path) -> Result<(), Failure> {
+    if exists(path) || path.to_string_lossy().ends_with(DELETED) {
+        guard(tracer, path)
+    } else {
+        Err(Errno::ENOENT.into())
+    }
 }
 
 /// Whether a real path is a setting, a pipe or a socket of one of the program's processes, or a file in their memory.
@@ -145,7 +157,7 @@ fn is_own_in_proc(tracer: &Tracer, path: &Path) -> bool {
     match parts[..] {
         ["", "proc", id, "fd", _] => is_own(id),
         ["", "proc", id, .., name] => is_own(id) && OWN_SETTINGS.contains(&name),
-        _ => text.starts_with("/memfd:"),
+        _ => text.starts_with("/memfd:") && text.ends_with(DELETED),
     }
 }
 
@@ -164,16 +176,15 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
         return if is_fifo(&path) { channels::open_fifo(tracer, thread, index + 1) } else { PASS };
     }
-    let path = argument(thread, index, index == 1, flags & (libc::O_NOFOLLOW | libc::O_EXCL) == 0)?;
+    let must_be_new = flags & libc::O_CREAT != 0 && flags & libc::O_EXCL != 0;
+    let path = argument(thread, index, index == 1, flags & libc::O_NOFOLLOW == 0 && !must_be_new)?;
     if DEVICES.iter().any(|device| path == Path::new(device)) {
         return PASS;
     }
-    if !exists(&path) && flags & libc::O_CREAT != 0 {
+    if must_be_new || !exists(&path) && flags & libc::O_CREAT != 0 {
         return create(tracer, thread, &path, "create");
     }
-    if exists(&path) {
-        guard(tracer, &path)?;
-    }
+    guard_existing(tracer, &path)?;
     if is_fifo(&path) && thread.call() != libc::SYS_creat {
         return channels::open_fifo(tracer, thread, index + 1);
     }
@@ -192,7 +203,7 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 /// A call that makes a new name. With the verb `link` its file is not new.
 pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: &Path, verb: &str) -> Answer {
     if exists(path) {
-        return PASS;
+        return Err(Errno::EEXIST.into());
     }
     guard(tracer, path)?;
     let Some(name) = tracer.places.stored_name(path) else { return PASS };
@@ -224,10 +235,10 @@ pub(super) fn change(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_symlink => ("create", name(1, false)?),
         libc::SYS_symlinkat => ("create", name(2, true)?),
         // A second name would let the program write to a file outside.
-        libc::SYS_link => ("link", guard(tracer, &name(0, false)?).and(Ok(name(1, false)?))?),
+        libc::SYS_link => ("link", guard_existing(tracer, &name(0, false)?).and(Ok(name(1, false)?))?),
         libc::SYS_linkat => {
             let follows = arguments[4] as i32 & libc::AT_SYMLINK_FOLLOW != 0;
-            ("link", guard(tracer, &argument(thread, 1, true, follows)?).and(Ok(name(3, true)?))?)
+            ("link", guard_existing(tracer, &argument(thread, 1, true, follows)?).and(Ok(name(3, true)?))?)
         }
         libc::SYS_unlink | libc::SYS_rmdir => return remove(&name(0, false)?, tracer, thread),
         libc::SYS_unlinkat => return remove(&name(1, true)?, tracer, thread),
@@ -235,7 +246,7 @@ pub(super) fn change(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_renameat | libc::SYS_renameat2 => return rename([name(1, true)?, name(3, true)?], tracer, thread),
         libc::SYS_truncate => {
             let path = argument(thread, 0, false, true)?;
-            guard(tracer, &path)?;
+            guard_existing(tracer, &path)?;
             let Some(file) = Stored::at(tracer, &path) else { return PASS };
             return disk::resize_by(tracer, thread, &file, arguments[1], thread.call(), arguments);
         }
@@ -258,10 +269,7 @@ pub(super) fn set_attributes(tracer: &mut Tracer, thread: &mut Thread) -> Answer
         libc::SYS_lchown | libc::SYS_lsetxattr | libc::SYS_lremovexattr => argument(thread, 0, false, false)?,
         _ => argument(thread, 0, false, true)?,
     };
-    // A file that is open may have no name, and must be guarded all the same.
-    if exists(&path) || path.to_string_lossy().ends_with(" (deleted)") {
-        guard(tracer, &path)?;
-    }
+    guard_existing(tracer, &path)?;
     // Without times, `utimensat` would take the real clock.
     if thread.call() == libc::SYS_utimensat && thread.arguments()[2] == 0 && !path.is_symlink() {
         thread.attempt(thread.call(), thread.arguments())?;
@@ -272,10 +280,7 @@ pub(super) fn set_attributes(tracer: &mut Tracer, thread: &mut Thread) -> Answer
 }
 
 fn remove(path: &Path, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    if !exists(path) {
-        return Err(Errno::ENOENT.into());
-    }
-    guard(tracer, path)?;
+    guard_existing(tracer, path)?;
     let Some(name) = tracer.places.stored_name(path) else { return PASS };
     let mut journal = lock(&tracer.journal);
     let old = journal.id_at(path);
@@ -288,7 +293,7 @@ fn remove(path: &Path, tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 }
 
 fn rename([from, to]: [PathBuf; 2], tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    guard(tracer, &from)?;
+    guard_existing(tracer, &from)?;
     guard(tracer, &to)?;
     let (old_name, new_name) = match [&from, &to].map(|path| tracer.places.stored_name(path)) {
         [Some(old), Some(new)] => (old, new),

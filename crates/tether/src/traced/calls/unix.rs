@@ -95,17 +95,17 @@ impl Tracer {
 }
 
 pub(super) fn bind(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    // The kernel refuses a file that exists, and it must not count as the program's.
-    let Some(path) = file(thread)?.filter(|path| path.symlink_metadata().is_err()) else { return PASS };
-    let answer = paths::create(tracer, thread, &path, "create")?;
-    tracer.unix_names.push(path);
-    Ok(answer)
+    let Some(path) = file(thread)? else { return PASS };
+    if path.symlink_metadata().is_ok() {
+        return Err(Errno::EADDRINUSE.into());
+    }
+    paths::create(tracer, thread, &path, "create")
 }
 
-/// A program may use only the Unix sockets that it has made itself.
+/// A program may use only the Unix sockets of its machine.
 pub(super) fn guard(tracer: &mut Tracer, thread: &Thread) -> Result<(), Failure> {
     let Some(path) = file(thread)? else { return Ok(()) };
-    if tracer.places.shown(&path).is_some() || tracer.unix_names.contains(&path) {
+    if tracer.places.shown(&path).is_some() {
         return Ok(());
     }
     let text = path.display().to_string();

@@ -8,7 +8,7 @@ use super::session::Plan;
 use super::tape::lock;
 use faultlab_core::engine::{NodeId, Span};
 use std::sync::Mutex;
-use tether::{Clocks, DiskRequest, Event, Folder, Launch, Step, Trouble};
+use tether::{Clocks, DiskRequest, Event, Folder, Launch, Notice, Step, Trouble};
 
 /// A setup that needs more simulated time is waiting for something that never comes.
 const LONGEST: Span = Span::from_secs(600);
@@ -123,9 +123,14 @@ fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Outcome {
         }
     };
     drop(program);
-    if trouble == Trouble::Ended(super::life::SUCCESS.into()) {
-        return Ok(Prepared { folder, took: now });
-    }
-    all.trouble = Some(trouble);
+    all.trouble = Some(match trouble {
+        Trouble::Ended(how) if how == super::life::SUCCESS => {
+            if !all.warnings.iter().any(Notice::is_doubt) {
+                return Ok(Prepared { folder, took: now });
+            }
+            Trouble::NotRun("its setup was refused something, so no run could be judged".into())
+        }
+        other => other,
+    });
     Err(Box::new(all))
 }
