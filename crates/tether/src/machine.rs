@@ -68,6 +68,8 @@ pub enum Event {
     DiskFull(bool),
     /// The first process gets `SIGTERM`.
     Terminate,
+    /// All processes get `SIGKILL`. The step has only the packets that end their connections, and is the last.
+    Kill,
     /// No thread runs from now on. The kernel still accepts connections and takes their bytes.
     Suspend,
     /// The threads go on.

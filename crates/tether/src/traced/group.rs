@@ -24,14 +24,14 @@ pub(super) enum Stop {
     Killed(i32),
 }
 
-/// The group is named by its first process. It remembers the threads whose end it has reported.
-pub(super) struct Group(pub(super) Pid, BTreeSet<Pid>);
+/// The group is named by its first process. It remembers the threads whose end it has reported, and whether it was killed.
+pub(super) struct Group(pub(super) Pid, BTreeSet<Pid>, bool);
 
 impl Group {
     /// From now on this process adopts orphans. The first process of a container often clears none away, and a sweep leaves thousands.
     pub(super) fn new(first: Pid) -> Self {
         let _ = prctl::set_child_subreaper(true);
-        Self(first, BTreeSet::new())
+        Self(first, BTreeSet::new(), false)
     }
 
     /// Waits until one of its threads stops or ends.
@@ -50,12 +50,20 @@ impl Group {
             }
         }
     }
+
+    /// Kills all its processes, and waits for their end.
+    pub(super) fn kill(&mut self) {
+        // Once they are gone, a stranger may get the id of the group.
+        if !std::mem::replace(&mut self.2, true) {
+            let _ = killpg(self.0, Signal::SIGKILL);
+            while self.wait() != Err(Errno::ECHILD) {}
+        }
+    }
 }
 
 impl Drop for Group {
     fn drop(&mut self) {
-        let _ = killpg(self.0, Signal::SIGKILL);
-        while self.wait() != Err(Errno::ECHILD) {}
+        self.kill();
     }
 }
 

@@ -178,6 +178,7 @@ impl Tracer {
                 }
                 Event::DiskFull(is_full) => self.is_disk_full = is_full,
                 Event::Terminate => self.terminate(),
+                Event::Kill => self.kill()?,
                 Event::Suspend => self.suspend(now),
                 Event::Resume => self.resume(now),
             }
@@ -225,7 +226,9 @@ impl Tracer {
             if let Some((ending, turns)) = &mut self.ending {
                 *turns += 1;
                 if next.is_none() || *turns > LAST_TURNS {
-                    return Err(ending.clone());
+                    let ending = ending.clone();
+                    self.kill()?;
+                    return Err(ending);
                 }
             }
             if let Some(thread) = next {

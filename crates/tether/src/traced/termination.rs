@@ -22,6 +22,16 @@ impl Tracer {
         self.terminate_from(self.group.0);
     }
 
+    /// Kills all processes. The kernel closes their sockets as `close` does, so each peer learns whether bytes were left unread.
+    pub(super) fn kill(&mut self) -> std::io::Result<()> {
+        self.group.kill();
+        self.threads.clear();
+        self.timers.clear();
+        self.ending = None;
+        self.network.may_have_closed = true;
+        self.network.work(&self.private).map(drop)
+    }
+
     /// Whether a process has got the signal, and so may pass it on to a shell of its own, as `npm` does.
     pub(super) fn is_terminated(&self, process: Pid) -> bool {
         self.terminated.iter().any(|(known, _)| *known == process)

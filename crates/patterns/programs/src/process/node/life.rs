@@ -326,7 +326,11 @@ impl Remote {
         if self.life.phase == Phase::Running {
             self.seat.note(self.node, clocks(ctx), &|_| note.into());
             self.life.is_excused = true;
-            self.transport.end_all(true, ctx);
+            let resets = self.seat.session().tape.kills_reset();
+            if !resets && let Some(step) = self.seat.step(self.node, clocks(ctx), None, vec![Event::Kill]) {
+                self.use_machine(&step, ctx);
+            }
+            self.transport.end_all(resets, ctx);
             self.go_down(ctx);
         }
     }

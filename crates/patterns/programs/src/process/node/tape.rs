@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use tether::{Clocks, Content, DiskRequest, Event, Notice, Packet, Step};
 
-const VERSION: u32 = 2;
+const VERSION: u32 = 3;
 
 /// How many lines of a node's log explain a stop.
 const LAST_LINES: usize = 32;
@@ -135,6 +135,11 @@ impl Tape {
     /// Whether it was read from a file of version 1.
     pub(in super::super) fn is_former(&self) -> bool {
         self.version.get() == Some(&1)
+    }
+
+    /// Before version 3, `kill` reset all connections.
+    pub(super) fn kills_reset(&self) -> bool {
+        self.version.get().is_some_and(|version| *version < 3)
     }
 
     pub(super) fn record(&self, mut entry: Entry) -> Arc<Entry> {
