@@ -202,11 +202,7 @@ pub(super) fn protect(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 }
 
 fn watch(tracer: &mut Tracer, path: &Path, name: String) -> Answer {
-    if !lock(&tracer.journal).watch(path, name.clone())? {
-        tracer.doubt(format!(
-            "mapped {name} for writing, and a power failure loses nothing behind its first 256 MiB; use a smaller file"
-        ));
-    }
+    lock(&tracer.journal).watch(path, name)?;
     PASS
 }
 

@@ -1,14 +1,11 @@
 //! Writes through shared mappings. They need no system call, so the journal finds them by comparing the file with a copy.
 
 use super::{Edit, FileId, Journal};
-use std::collections::btree_map::Entry;
+use std::collections::btree_map::{BTreeMap, Entry};
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::Path;
-
-/// Each sync reads the whole file, which takes too long for a larger one.
-const LARGEST: u64 = 256 << 20;
 
 /// The kernel writes mapped files back in pieces of this size, and in any order.
 const PAGE: usize = 4_096;
@@ -18,14 +15,23 @@ pub(super) struct Mapping {
     file: File,
     name: String,
     /// The file as the journal knows it.
-    copy: Vec<u8>,
+    copy: Pages,
 }
 
+/// The pages of a file by their offsets. Mapped files are often large and nearly empty, so holes are left out.
+type Pages = BTreeMap<u64, Vec<u8>>;
+
 impl Mapping {
-    fn contents(&self) -> io::Result<Vec<u8>> {
-        let mut bytes = vec![0; self.file.metadata()?.size().min(LARGEST) as usize];
-        self.file.read_exact_at(&mut bytes, 0)?;
-        Ok(bytes)
+    fn contents(&self) -> io::Result<Pages> {
+        let size = self.file.metadata()?.size();
+        let mut pages = Pages::new();
+        for data in super::extents(&self.file, 0)? {
+            let start = data.start - data.start % PAGE as u64;
+            let mut bytes = vec![0; (data.end.next_multiple_of(PAGE as u64).min(size) - start) as usize];
+            self.file.read_exact_at(&mut bytes, start)?;
+            pages.extend((start..).step_by(PAGE).zip(bytes.chunks(PAGE).map(Vec::from)));
+        }
+        Ok(pages)
     }
 
     /// Takes over a change that the journal knows already.
@@ -36,17 +42,16 @@ impl Mapping {
 }
 
 impl Journal {
-    /// Watches a file that the program maps for writing. Returns whether it can watch all of it.
-    pub(in crate::traced) fn watch(&mut self, path: &Path, name: String) -> io::Result<bool> {
+    /// Watches a file that the program maps for writing.
+    pub(in crate::traced) fn watch(&mut self, path: &Path, name: String) -> io::Result<()> {
         let file = super::open(path)?;
-        let metadata = file.metadata()?;
-        let id = self.id(metadata.ino());
+        let id = self.id(file.metadata()?.ino());
         if let Entry::Vacant(entry) = self.mappings.entry(id) {
-            let mut mapping = Mapping { file, name, copy: Vec::new() };
+            let mut mapping = Mapping { file, name, copy: Pages::new() };
             mapping.refresh()?;
             entry.insert(mapping);
         }
-        Ok(metadata.size() <= LARGEST)
+        Ok(())
     }
 
     /// The id and the name of the file with this inode, if it is watched.
@@ -61,12 +66,12 @@ impl Journal {
         for (&file, mapping) in self.mappings.iter_mut().filter(|(file, _)| only.is_none_or(|only| only == **file)) {
             let now = mapping.contents()?;
             let size = mapping.file.metadata()?.size();
-            let pages = mapping.copy.chunks(PAGE).zip(now.chunks(PAGE)).enumerate();
-            for (page, (old, new)) in pages.filter(|(_, (old, new))| old != new) {
+            for (page, new) in now.iter().filter(|(page, new)| mapping.copy.get(page) != Some(new)) {
+                let old = mapping.copy.get(page).map_or(&[0; PAGE][..], Vec::as_slice);
                 let differences = || old.iter().zip(new).map(|(old, new)| old != new);
                 let Some(first) = differences().position(|differs| differs) else { continue };
                 let last = differences().rposition(|differs| differs).unwrap_or(first);
-                let offset = (page * PAGE + first) as u64;
+                let offset = page + first as u64;
                 let old = old[first..=last].to_vec();
                 let length = old.len() as u64;
                 let text = format!("write {length} mapped bytes at {offset} of {}", mapping.name);

@@ -12,6 +12,7 @@ mod tests;
 
 use crate::PowerFailure;
 use mapping::Mapping;
+use rustix::fs::{SeekFrom, seek};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -157,11 +158,7 @@ impl Journal {
     pub(super) fn before_resize(&mut self, path: &Path, new_size: u64) -> io::Result<Edit> {
         let (file, size) = self.look_at(path)?;
         // Logs are often allocated in advance. Their holes need no copy, because a file grows with zeros.
-        let mut end = new_size;
-        let handle = open(path)?;
-        while let Ok(data) = rustix::fs::seek(&handle, rustix::fs::SeekFrom::Data(end)) {
-            end = rustix::fs::seek(&handle, rustix::fs::SeekFrom::Hole(data))?;
-        }
+        let end = extents(&open(path)?, new_size)?.last().map_or(new_size, |data| data.end);
         Ok(Edit::Resize { file, size, new_size, old: read(path, new_size, end - new_size)? })
     }
 
@@ -336,6 +333,16 @@ fn open(path: &Path) -> io::Result<File> {
         let file = File::open(path);
         fs::set_permissions(path, permissions).and(file)
     })
+}
+
+/// The parts of a file behind an offset that are not holes.
+fn extents(file: &File, mut offset: u64) -> io::Result<Vec<Range<u64>>> {
+    let mut found = Vec::new();
+    while let Ok(data) = seek(file, SeekFrom::Data(offset)) {
+        offset = seek(file, SeekFrom::Hole(data))?;
+        found.push(data..offset);
+    }
+    Ok(found)
 }
 
 fn read(path: &Path, offset: u64, length: u64) -> io::Result<Vec<u8>> {
