@@ -4,7 +4,7 @@
 //! folder when the system closes the pipe.
 
 use crate::Trouble;
-use crate::launch::{JANITOR, host};
+use crate::launch::{JANITOR, host, outlast_host};
 use crate::traced::Journal;
 use owners::{set_mode, set_owner, symlink, user_named};
 use std::io::{self, BufRead, BufReader};
@@ -82,21 +82,20 @@ pub struct Folder {
     /// The user and the group of its programs, if they are not the host's.
     pub(crate) owner: Option<(u32, u32)>,
     pub(crate) journal: Arc<Mutex<Journal>>,
-    _temporary: TempDir,
 }
 
 impl Folder {
     /// Makes an empty one among the system's temporary files.
     pub fn new() -> Result<Self, Trouble> {
-        let temporary = TempDir::with_prefix_in("node-", parent())?;
+        let temporary = TempDir::with_prefix_in("node-", parent())?.keep();
         // The tracer compares it with paths that the kernel has resolved.
-        let root = if cfg!(unix) { temporary.path().canonicalize()? } else { temporary.path().into() };
+        let root = if cfg!(unix) { temporary.canonicalize()? } else { temporary };
         set_mode(&root, 0o755)?;
         STORED.iter().chain(&IN_MEMORY).try_for_each(|name| make_folder(&root.join(name)))?;
         SHARED_IN_USER.iter().try_for_each(|name| make_folder(&root.join(USER).join(name)))?;
         set_mode(&root.join(HOME), 0o755)?;
         let journal = Arc::new(Mutex::new(Journal::new(&root)));
-        Ok(Self { home: root.join(HOME), owner: None, journal, _temporary: temporary })
+        Ok(Self { home: root.join(HOME), owner: None, journal })
     }
 
     /// The same for programs that run as this user in simulated time. Only root can change the user, so for others it has no effect.
@@ -126,7 +125,8 @@ impl Folder {
 
     /// A new machine with the same files, all of them durable.
     pub fn copy(&self) -> Result<Self, Trouble> {
-        let copy = Self { owner: self.owner, ..Self::new()? };
+        let mut copy = Self::new()?;
+        copy.owner = self.owner;
         let mut open: Vec<PathBuf> = STORED.map(PathBuf::from).into();
         let mut folders = Vec::new();
         while let Some(name) = open.pop() {
@@ -161,7 +161,7 @@ impl Folder {
     pub fn lose_power(&self, failure: &PowerFailure) -> Result<Vec<String>, Trouble> {
         let lost = lock(&self.journal).lose_power(failure)?;
         for path in IN_MEMORY.map(|name| self.root().join(name)) {
-            fs::remove_dir_all(&path)?;
+            remove(&path)?;
             make_folder(&path)?;
         }
         Ok(lost)
@@ -170,6 +170,23 @@ impl Folder {
     fn own(&self, path: &Path) -> io::Result<()> {
         self.owner.map_or(Ok(()), |owner| set_owner(path, owner))
     }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = remove(self.root());
+    }
+}
+
+/// Removes a folder with all that it has, also if a program has made parts of it read-only.
+fn remove(folder: &Path) -> io::Result<()> {
+    fs::remove_dir_all(folder).or_else(|_| {
+        set_mode(folder, 0o700)?;
+        // A link is not a folder here, so nothing outside is changed.
+        let mut inner = fs::read_dir(folder)?.flatten().filter(|entry| entry.file_type().is_ok_and(|it| it.is_dir()));
+        inner.try_for_each(|entry| remove(&entry.path()))?;
+        fs::remove_dir_all(folder)
+    })
 }
 
 /// Makes a folder in which every user may write.
@@ -231,14 +248,16 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 /// The janitor's `main`.
 pub(crate) fn clean_up() -> ! {
+    outlast_host();
     if let Ok(folder) = TempDir::with_prefix("faultlab-") {
         // Programs may run as other users. These can pass through it, but not see the names in it.
         let _ = set_mode(folder.path(), 0o711);
         println!("{}", folder.path().file_name().unwrap_or_default().display());
         let _ = io::read_to_string(io::stdin());
-        // A program that is being killed may still write. Dropping the folder tries again.
-        if fs::remove_dir_all(folder.path()).is_err() {
+        // A program that is being killed may still write.
+        if remove(folder.path()).is_err() {
             thread::sleep(Duration::from_secs(1));
+            let _ = remove(folder.path());
         }
     }
     process::exit(0)

@@ -107,6 +107,16 @@ pub(crate) fn host(role: &str) -> Result<Command, Trouble> {
     Ok(command)
 }
 
+/// Lets the janitor or a keeper survive the signals that end its host. A supervisor may send them to all processes, and a group that
+/// loses its parent while it is stopped gets `SIGHUP`.
+pub(crate) fn outlast_host() {
+    #[cfg(unix)]
+    {
+        use nix::sys::signal::{SigSet, Signal};
+        let _ = SigSet::from_iter([Signal::SIGHUP, Signal::SIGINT, Signal::SIGTERM]).thread_block();
+    }
+}
+
 /// Lets this executable start programs. Call it first in `main`: it does not return in a process that was started as a launcher.
 pub fn init() {
     match env::args_os().nth(1).as_ref().and_then(|role| role.to_str()) {

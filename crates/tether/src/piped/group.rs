@@ -4,10 +4,10 @@
 //! the process group, or on Windows the process tree.
 
 use crate::Trouble;
-use crate::launch::{KEEPER, host};
+use crate::launch::{KEEPER, host, outlast_host};
 #[cfg(unix)]
 use nix::{
-    sys::signal::{SigSet, Signal, kill, killpg},
+    sys::signal::{Signal, kill, killpg},
     unistd::Pid,
 };
 use std::io::{self, Write};
@@ -61,9 +61,7 @@ impl Drop for Group {
 
 /// The keeper's `main`.
 pub(crate) fn keep() -> ! {
-    // A group that loses its parent while it is stopped gets this signal.
-    #[cfg(unix)]
-    let _ = SigSet::from(Signal::SIGHUP).thread_block();
+    outlast_host();
     let program = io::read_to_string(io::stdin()).unwrap_or_default();
     #[cfg(unix)]
     let _ = killpg(Pid::this(), Signal::SIGKILL);
