@@ -63,7 +63,7 @@ pub(super) struct Remote {
     /// The end of its log, the newest line first.
     log: VecDeque<String>,
     role: &'static str,
-    pub(super) transport: Transport,
+    transport: Transport,
     condition: Condition,
     /// Whether the program was told that its disk is full.
     knows_disk_is_full: bool,

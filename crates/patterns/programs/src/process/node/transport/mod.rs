@@ -10,8 +10,8 @@ use super::super::SERVER_MESSAGES;
 use super::super::message::{Directory, Msg, Timer};
 use super::super::segment::{Segment, Signal};
 use faultlab_core::actor::Context;
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{NodeId, Span};
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
 use tether::{Content, Packet};
@@ -157,7 +157,7 @@ fn single((from, to): Ends, to_tag: u64, content: Content) -> Segment {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) struct Transport {
+pub(super) struct Transport {
     directory: Directory,
     connections: OrderedMap<Ends, Connection>,
     /// When its timer fires.
@@ -169,15 +169,10 @@ impl Transport {
         Self { directory, connections: OrderedMap::new(), timer: None }
     }
 
-    /// How many connections there are, and how many of them are stalled.
+    /// How many connections there are, and how many of them wait for a segment that was sent again.
     pub(super) fn counts(&self) -> (usize, usize) {
-        (self.connections.len(), self.stalled_peers().count())
-    }
-
-    /// The peer of each connection that has had to repeat a segment, and still waits for its acknowledgement.
-    pub(in super::super) fn stalled_peers(&self) -> impl Iterator<Item = NodeId> {
-        let stalled = self.connections.iter().filter(|(_, open)| open.retry.is_some_and(|retry| retry.has_repeated));
-        stalled.map(|((_, peer), _)| Directory::node_at(*peer.ip()))
+        let stalled = self.connections.values().filter(|open| open.retry.is_some_and(|retry| retry.has_repeated));
+        (self.connections.len(), stalled.count())
     }
 
     /// Sends a packet of the program.
