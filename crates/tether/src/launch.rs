@@ -17,7 +17,7 @@ pub(crate) const PIPED: &str = "--tether-piped";
 pub(crate) const KEEPER: &str = "--tether-keeper";
 pub(crate) const JANITOR: &str = "--tether-janitor";
 
-/// `HOME` in simulated time. `mkdir -p` walks down by relative names, so the path has only one part.
+/// `HOME` in simulated time. It must hide no real folder.
 #[cfg(unix)]
 pub(crate) const USER_HOME: &str = "/faultlab-home";
 

@@ -42,12 +42,24 @@ fn indexes(table: &[(&'static [usize], &[i64])], call: i64) -> &'static [usize] 
     table.iter().find(|(_, calls)| calls.contains(&call)).map_or(&[], |(indexes, _)| indexes)
 }
 
+/// Whether a relative path in the argument with this index does.
+fn begins_at_current_folder(thread: &Thread, index: usize) -> bool {
+    match thread.call() {
+        SYS_symlink | SYS_symlinkat if index == 0 => false,
+        SYS_rename | SYS_link | SYS_symlink | SYS_inotify_add_watch => true,
+        _ => index == 0 || thread.arguments()[index - 1] as i32 == AT_FDCWD,
+    }
+}
+
 impl Tracer {
     pub(super) fn translate(&mut self, thread: &mut Thread) -> Result<(), Failure> {
         let mut arguments = thread.arguments();
         for (&index, scratch) in indexes(PATHS, thread.call()).iter().zip(vdso::PATHS) {
             // The kernel reports a bad address.
             let Ok(text) = thread.read_text(arguments[index]) else { continue };
+            if !text.starts_with(b"/") && (text.is_empty() || !begins_at_current_folder(thread, index)) {
+                continue;
+            }
             let Some(real) = self.real_path(thread, Path::new(OsStr::from_bytes(&text))) else { continue };
             let real = [real.as_os_str().as_bytes(), &[0]].concat();
             if real.len() > vdso::LONGEST_PATH {
@@ -76,7 +88,8 @@ impl Tracer {
     /// Where a path of the program leads, if that is not where the kernel would look.
     pub(super) fn real_path(&self, thread: &Thread, path: &Path) -> Option<PathBuf> {
         if path.is_relative() {
-            return None;
+            // `mkdir -p /var/tmp/a` walks down by relative names.
+            return self.places.real(&std::fs::read_link(format!("/proc/{}/cwd", thread.id)).ok()?.join(path));
         }
         self.places.real(path).or_else(|| self.fact_file(thread, path))
     }
