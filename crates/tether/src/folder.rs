@@ -7,7 +7,7 @@ use crate::Trouble;
 use crate::launch::{JANITOR, host, outlast_host};
 use crate::traced::Journal;
 use owners::{set_mode, set_owner, symlink, user_named};
-use std::io::{self, BufRead, BufReader};
+use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{self, Child, Stdio};
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
@@ -29,6 +29,11 @@ static PARENT: LazyLock<Option<(Child, PathBuf)>> = LazyLock::new(|| {
 /// Where temporary files belong.
 pub(crate) fn parent() -> PathBuf {
     PARENT.as_ref().map_or_else(env::temp_dir, |(_, folder)| folder.clone())
+}
+
+/// Fails if no temporary file can be written. This finds a full disk where the error of a program's call cannot be seen.
+pub(crate) fn check_room() -> io::Result<()> {
+    tempfile::tempfile_in(parent())?.write_all(&[1; 64 << 10])
 }
 
 /// The folders within that of a machine. The program works in the first.

@@ -1,5 +1,6 @@
 //! From the bytes that a program writes to the lines of a step, within the limits.
 
+use crate::folder::check_room;
 use crate::{Limits, Step, Trouble};
 use std::mem;
 
@@ -70,7 +71,8 @@ impl Output {
         self.told = self.partial_log.len();
         match wake {
             Ok(wake) => self.step.wake = wake,
-            Err(trouble) => self.step.trouble = Some(trouble),
+            // The program may have ended because the real disk is full.
+            Err(trouble) => self.step.trouble = Some(check_room().map_or_else(Trouble::from, |()| trouble)),
         }
         self.printed = 0;
         mem::take(&mut self.step)

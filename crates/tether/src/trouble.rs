@@ -52,6 +52,8 @@ pub enum Trouble {
     NotAllowed,
     /// It is to run as this user, who does not exist.
     NoUser(String),
+    /// The real machine has run out of something, with this error.
+    Shortage(String),
 }
 
 impl fmt::Display for Trouble {
@@ -67,6 +69,7 @@ impl fmt::Display for Trouble {
             Self::Forks => f.write_str("started too many threads or processes"),
             Self::NotAllowed => f.write_str("was not allowed to start"),
             Self::NoUser(name) => write!(f, "cannot be run as `{name}`: this machine has no such user"),
+            Self::Shortage(error) => write!(f, "met a limit of the real machine: {error}"),
         }
     }
 }
@@ -75,6 +78,10 @@ impl std::error::Error for Trouble {}
 
 impl From<io::Error> for Trouble {
     fn from(error: io::Error) -> Self {
-        Self::NotRun(error.to_string())
+        use io::ErrorKind::*;
+        // `ENFILE` and `EMFILE` have no kind.
+        let lacks_descriptors = cfg!(unix) && matches!(error.raw_os_error(), Some(23 | 24));
+        let lacks = matches!(error.kind(), StorageFull | QuotaExceeded | OutOfMemory | WouldBlock);
+        if lacks || lacks_descriptors { Self::Shortage(error.to_string()) } else { Self::NotRun(error.to_string()) }
     }
 }

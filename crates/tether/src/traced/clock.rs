@@ -36,7 +36,8 @@ pub(super) struct Clock {
 impl Clock {
     pub(super) fn new(private: &Private, random: u64) -> io::Result<Self> {
         let file = File::create_new(private.path(FILE))?;
-        file.set_len(PAGE)?;
+        // A hole might find no room on the real disk later.
+        file.write_all_at(&[0; PAGE as usize], 0)?;
         private.share(FILE)?;
         Ok(Self { file, known: Cell::new(None), skew: random % MOST_SKEW, offsets: [0; CLOCKS] })
     }

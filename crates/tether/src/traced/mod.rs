@@ -19,6 +19,7 @@
 //! | `places`, `journal/` | the folders of its machine, and which changes in them are durable |
 //! | `private`, `facts` | the tracer's own files and sockets, and what `/proc` and `/sys` say |
 //! | `clock`, `vdso` | the clock, which the program reads without a system call |
+//! | `shortage` | tells what the real machine lacks from what the program does wrong |
 //! | `watchdog` | interrupts a thread that does not stop by itself |
 //! | `affinity` | keeps tracer and program on one core |
 #![allow(non_upper_case_globals, reason = "the C library names the system calls")]
@@ -35,6 +36,7 @@ mod network;
 mod places;
 mod private;
 mod process;
+mod shortage;
 mod signals;
 mod start;
 mod suspension;
@@ -114,6 +116,8 @@ struct Tracer {
     has_unix_timeouts: bool,
     /// Whether it has asked for `SIGIO`, which the kernel sends without the tracer's knowledge.
     has_file_owners: bool,
+    /// Whether it has sent `SIGKILL`, or has asked the kernel to.
+    may_kill: bool,
     /// The shared memory that it has made.
     segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,

@@ -1,6 +1,6 @@
 //! The tracer's own folder for one program: the Unix sockets that stand in for others, and files that describe the machine.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fs::{self, File, Permissions};
 use std::io;
@@ -19,6 +19,8 @@ pub(super) struct Private {
     bell: UnixDatagram,
     /// What its files say. Some servers read their own status many times a second.
     texts: RefCell<BTreeMap<String, String>>,
+    /// Why one of them could not be written.
+    pub(super) failure: Cell<Option<io::Error>>,
     folder: TempDir,
 }
 
@@ -31,7 +33,7 @@ impl Private {
         // A path through a descriptor is short wherever the folder lies. Only the tracer's own user can follow it.
         let path = folder.path().to_str().filter(|path| path.len() <= LONGEST_PATH).map(String::from);
         let path = path.unwrap_or_else(|| format!("/proc/{}/fd/{}", std::process::id(), handle.as_raw_fd()));
-        let private = Self { path, _handle: handle, bell, texts: RefCell::default(), folder };
+        let private = Self { path, _handle: handle, bell, texts: RefCell::default(), failure: Cell::new(None), folder };
         private.share("")?;
         Ok(private)
     }
@@ -53,7 +55,7 @@ impl Private {
         if self.texts.borrow().get(&name) != Some(&text) {
             // Whoever has the old file open goes on reading that.
             let _ = fs::remove_file(self.path(&name));
-            let _ = fs::write(self.path(&name), &text);
+            self.failure.set(fs::write(self.path(&name), &text).err());
             let _ = fs::set_permissions(self.path(&name), Permissions::from_mode(0o444));
             self.texts.borrow_mut().insert(name.clone(), text);
         }

@@ -113,6 +113,7 @@ pub fn simulated_on(
         abstract_names: Vec::new(),
         has_unix_timeouts: false,
         has_file_owners: false,
+        may_kill: false,
         segments: Vec::new(),
         timers: Vec::new(),
         places,

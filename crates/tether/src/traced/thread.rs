@@ -108,6 +108,8 @@ pub(super) struct Thread {
     pub(super) may_have_signal: bool,
     /// The id of its new child, which its call must return in place of the real one.
     pub(super) child: Option<i64>,
+    /// Whether it stands before a call that makes a process or a thread.
+    pub(super) is_before_fork: bool,
     /// Whether a probe has used up the system call before which it stood.
     has_probed: bool,
     /// Signals that arrived between two probes.
@@ -133,6 +135,7 @@ impl Thread {
             delivery: None,
             may_have_signal: true,
             child: None,
+            is_before_fork: false,
             has_probed: false,
             postponed: Vec::new(),
         })
@@ -207,6 +210,8 @@ impl Thread {
             Resume::Return(result) => ptrace::setregs(self.id, Registers { rax: result as u64, ..skipped })?,
             Resume::Continue | Resume::Answer => {}
         }
+        // The tracer must see whether the real machine has room for another process or thread.
+        let is_fork = std::mem::take(&mut self.is_before_fork);
         if let Some(child) = self.child.take() {
             ptrace::syscall(self.id, None)?;
             ptrace::setregs(self.id, Registers { rax: child as u64, ..self.stopped()? })?;
@@ -214,7 +219,7 @@ impl Thread {
         self.is_repeating = resume == Resume::Repeat;
         self.deadline = self.deadline.filter(|_| self.is_repeating);
         self.has_probed = false;
-        ptrace::cont(self.id, None)
+        if is_fork { ptrace::syscall(self.id, None) } else { ptrace::cont(self.id, None) }
     }
 
     /// Makes a call that cannot block in place of its own, and returns the result. `Return` or `Repeat` must follow.

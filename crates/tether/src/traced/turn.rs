@@ -54,6 +54,12 @@ impl Tracer {
     fn next_event(&mut self, thread: &Thread) -> Result<Stop, Trouble> {
         loop {
             let (id, stop) = self.watch.during(thread.id, || self.group.wait())?;
+            // `resume` has asked for the result of a fork.
+            if stop == Stop::Call {
+                self.check_result(thread, ptrace::getregs(id)?.rax as i64)?;
+                ptrace::cont(id, None)?;
+                continue;
+            }
             // A thread that executes a program takes the id of its process.
             if id == thread.id || stop == Stop::Event(libc::PTRACE_EVENT_EXEC) {
                 return Ok(stop);
@@ -69,12 +75,13 @@ impl Tracer {
             Stop::Killed(signal) => format!("signal: {}", Signal::try_from(signal).map_or("real-time", Signal::as_str)),
             _ => return self.newborn.push(id),
         };
+        self.check_end(id, stop);
         self.threads.retain(|thread| thread.id != id);
         self.end_shell_with(id, stop);
         self.end_process(id);
         self.release(id);
         if id == self.group.0 {
-            self.ending = Some((Trouble::Ended(how), 0));
+            self.ending.get_or_insert((Trouble::Ended(how), 0));
         }
     }
 
@@ -149,6 +156,10 @@ impl Tracer {
     }
 
     fn on_signal(&mut self, thread: &mut Thread, signal: i32) -> Result<State, Trouble> {
+        // A write through a mapping gets this signal if the real disk is full.
+        if signal == libc::SIGBUS {
+            crate::folder::check_room()?;
+        }
         Ok(match (signal, thread.delivery.take()) {
             (libc::SIGTRAP, Some(delivery)) => self.enter_handler(thread, delivery)?,
             (libc::SIGSEGV, _) if self.read_counter(thread) == Ok(true) => State::Ready(Resume::Continue),

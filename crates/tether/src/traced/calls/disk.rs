@@ -1,12 +1,12 @@
 //! The contents of files on a simulated disk. Each change goes into the journal, and a sync waits for the host.
 
-use super::{Answer, Failure, PASS, files, paths, returns};
-use crate::DiskRequest;
+use super::{Answer, Failure, PASS, files, observe, paths, returns};
 use crate::folder::lock;
 use crate::traced::journal::{Edit, Scope};
 use crate::traced::thread::{State, Thread, Wait};
 use crate::traced::vdso::PAGE;
-use crate::traced::{Tracer, places};
+use crate::traced::{Tracer, descriptors, places};
+use crate::{DiskRequest, Trouble};
 use nix::errno::Errno;
 use nix::libc;
 use std::fs::{File, Metadata};
@@ -69,7 +69,11 @@ impl Stored {
 }
 
 pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
+    let Some(Stored { path, name, metadata }) = Stored::file(tracer, thread, thread.descriptor()) else {
+        // The error of `/dev/full` is the program's.
+        let is_file = descriptors::file(thread, thread.descriptor()).is_some_and(|it| it.st_rdev == 0);
+        return if is_file { returns(write_really(tracer, thread)? as i64) } else { PASS };
+    };
     let [position, flags] = thread.position_and_flags().ok_or(Errno::EBADF)?;
     let [_, _, _, given, _, options] = thread.arguments();
     let has = |option: i32| thread.call() == libc::SYS_pwritev2 && options as i32 & option != 0;
@@ -88,7 +92,7 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         tracer.take_room(&name)?;
     }
     let mut edit = lock(&tracer.journal).before_write(&path, offset, length)?;
-    let written = thread.attempt(thread.call(), thread.arguments())?;
+    let written = write_really(tracer, thread)?;
     if written == 0 {
         return returns(0);
     }
@@ -101,6 +105,15 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
     let file = lock(&tracer.journal).id(metadata.ino());
     begin_sync(tracer, Scope::Bytes(file, offset..offset + written), &name, written as i64)
+}
+
+/// Makes the call. At the end of the real disk, or at the largest size of a file, it takes a part of the bytes and has no error.
+fn write_really(tracer: &Tracer, thread: &mut Thread) -> Result<u64, Failure> {
+    let written = thread.attempt(thread.call(), thread.arguments())?;
+    if written < files::length(thread)? && thread.call() != libc::SYS_sendfile && !tracer.limits_own_files(thread) {
+        return Err(Failure::Program(Trouble::Shortage("a file has no room for a whole write".into())));
+    }
+    Ok(written)
 }
 
 /// A synchronous write that fails leaves the offset of its file where it was.
@@ -120,7 +133,7 @@ pub(super) fn write_with_flags(tracer: &mut Tracer, thread: &mut Thread) -> Answ
 
 /// `ftruncate` and `fallocate`. Allocating only sets the size, so that a log takes no real space in advance.
 pub(super) fn resize(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    let Some(file) = Stored::file(tracer, thread, thread.descriptor()) else { return PASS };
+    let Some(file) = Stored::file(tracer, thread, thread.descriptor()) else { return observe(thread) };
     let [descriptor, second, offset, length, ..] = thread.arguments();
     let size = file.metadata.size();
     let new_size = match second as i32 {

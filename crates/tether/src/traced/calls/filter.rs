@@ -13,8 +13,8 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_brk, SYS_munmap, SYS_mremap, SYS_mincore, SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall,
     SYS_munlockall, SYS_mbind, SYS_set_mempolicy, SYS_get_mempolicy, SYS_membarrier, SYS_memfd_create, SYS_shmdt,
     SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect,
-    // Threads and children, which are traced in their turn.
-    SYS_clone, SYS_clone3, SYS_fork, SYS_vfork, SYS_exit_group, SYS_set_tid_address, SYS_set_robust_list,
+    // The caller's thread and process.
+    SYS_exit_group, SYS_set_tid_address, SYS_set_robust_list,
     SYS_arch_prctl, SYS_restart_syscall, SYS_umask, SYS_fchdir,
     SYS_sched_get_priority_max, SYS_sched_get_priority_min, SYS_clock_getres,
     // The caller's user.
@@ -40,7 +40,7 @@ const COMMANDS: &[i32] = &[
 /// The harmless options of `prctl`.
 #[rustfmt::skip]
 const OPTIONS: &[i32] = &[
-    PR_SET_NAME, PR_GET_NAME, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_GET_DUMPABLE, PR_SET_KEEPCAPS, PR_GET_KEEPCAPS,
+    PR_SET_NAME, PR_GET_NAME, PR_GET_PDEATHSIG, PR_GET_DUMPABLE, PR_SET_KEEPCAPS, PR_GET_KEEPCAPS,
     PR_CAPBSET_READ, PR_CAPBSET_DROP, PR_CAP_AMBIENT, PR_SET_SECUREBITS, PR_GET_SECUREBITS, PR_SET_TIMERSLACK,
     PR_GET_TIMERSLACK, PR_SET_CHILD_SUBREAPER, PR_GET_CHILD_SUBREAPER, PR_SET_NO_NEW_PRIVS, PR_GET_NO_NEW_PRIVS,
     PR_SET_THP_DISABLE, PR_GET_THP_DISABLE, PR_SET_VMA,

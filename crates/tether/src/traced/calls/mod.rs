@@ -33,6 +33,7 @@ pub(super) use time::write_time_left;
 pub(super) use timers::Timer;
 
 use super::Tracer;
+use super::shortage::FORKS;
 use super::thread::{Resume, State, Thread, Wait};
 use crate::Trouble;
 use nix::errno::Errno;
@@ -65,6 +66,11 @@ const PASS: Answer = Ok(State::Ready(Resume::Continue));
 
 fn returns(result: i64) -> Answer {
     Ok(State::Ready(Resume::Return(result)))
+}
+
+/// The same as [`PASS`] for a call that cannot block, but the tracer sees whether the real machine has refused it.
+fn observe(thread: &mut Thread) -> Answer {
+    returns(thread.probe(thread.call(), thread.arguments())?)
 }
 
 const HANDLERS: &[(&[i64], Handler)] = &[
@@ -119,6 +125,7 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_utime, SYS_utimes, SYS_futimesat, SYS_utimensat], paths::set_attributes),
     (&[SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr], paths::set_attributes),
     (&[SYS_removexattr, SYS_lremovexattr, SYS_fremovexattr], paths::set_attributes),
+    (&FORKS, processes::fork),
     (&[SYS_getpid, SYS_gettid, SYS_getppid], processes::id),
     (&[SYS_getpgid, SYS_getpgrp, SYS_getsid], processes::group),
     (&[SYS_setsid], processes::new_session),
@@ -163,10 +170,14 @@ impl Tracer {
         if matches!(answer, Ok(State::Parked(Wait::Files))) && !thread.postponed.is_empty() {
             return Ok(State::Ready(Resume::Repeat));
         }
-        answer.or_else(|failure| match failure {
+        let state = answer.or_else(|failure| match failure {
             Failure::Call(error) => Ok(State::Ready(Resume::error(error))),
             Failure::Program(trouble) => Err(trouble),
-        })
+        })?;
+        if let State::Ready(Resume::Return(result)) = state {
+            self.check_result(thread, result)?;
+        }
+        self.private.failure.take().map_or(Ok(state), |error| Err(error.into()))
     }
 
     fn dispatch(&mut self, thread: &mut Thread) -> Answer {
@@ -181,6 +192,6 @@ impl Tracer {
             return PASS;
         }
         // A program expects its registers back as they were, which a probe sees to.
-        returns(thread.probe(thread.call(), arguments)?)
+        observe(thread)
     }
 }

@@ -4,7 +4,7 @@
 //! fails here, because a path through `/proc/self` may lead the program elsewhere.
 
 use super::disk::{self, Stored};
-use super::{Answer, Failure, PASS, channels, returns};
+use super::{Answer, Failure, PASS, channels, observe, returns};
 use crate::folder::lock;
 use crate::traced::journal::Edit;
 use crate::traced::thread::Thread;
@@ -174,7 +174,7 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let is_fifo = |path: &Path| path.metadata().is_ok_and(|file| file.file_type().is_fifo());
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
         let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
-        return if is_fifo(&path) { channels::open_fifo(tracer, thread, index + 1) } else { PASS };
+        return if is_fifo(&path) { channels::open_fifo(tracer, thread, index + 1) } else { observe(thread) };
     }
     let must_be_new = flags & libc::O_CREAT != 0 && flags & libc::O_EXCL != 0;
     let path = argument(thread, index, index == 1, flags & libc::O_NOFOLLOW == 0 && !must_be_new)?;
@@ -196,7 +196,7 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     }
     match Stored::at(tracer, &path).filter(|_| flags & libc::O_TRUNC != 0) {
         Some(file) => disk::resize_by(tracer, thread, &file, 0, thread.call(), thread.arguments()),
-        None => PASS,
+        None => observe(thread),
     }
 }
 
@@ -206,7 +206,7 @@ pub(super) fn create(tracer: &mut Tracer, thread: &mut Thread, path: &Path, verb
         return Err(Errno::EEXIST.into());
     }
     guard(tracer, path)?;
-    let Some(name) = tracer.places.stored_name(path) else { return PASS };
+    let Some(name) = tracer.places.stored_name(path) else { return observe(thread) };
     tracer.take_room(&name)?;
     let result = thread.attempt(thread.call(), thread.arguments())?;
     let mut journal = lock(&tracer.journal);
@@ -247,7 +247,7 @@ pub(super) fn change(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         libc::SYS_truncate => {
             let path = argument(thread, 0, false, true)?;
             guard_existing(tracer, &path)?;
-            let Some(file) = Stored::at(tracer, &path) else { return PASS };
+            let Some(file) = Stored::at(tracer, &path) else { return observe(thread) };
             return disk::resize_by(tracer, thread, &file, arguments[1], thread.call(), arguments);
         }
         // A device would be a way to the real machine.
@@ -297,7 +297,7 @@ fn rename([from, to]: [PathBuf; 2], tracer: &mut Tracer, thread: &mut Thread) ->
     guard(tracer, &to)?;
     let (old_name, new_name) = match [&from, &to].map(|path| tracer.places.stored_name(path)) {
         [Some(old), Some(new)] => (old, new),
-        [None, None] => return PASS,
+        [None, None] => return observe(thread),
         // The other one is in memory.
         _ => return Err(Errno::EXDEV.into()),
     };

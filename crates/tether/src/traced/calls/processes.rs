@@ -12,6 +12,12 @@ use nix::unistd::Pid;
 /// The parent of the first process and of orphans.
 const INIT: i32 = 1;
 
+/// The new thread or process is traced in its turn.
+pub(super) fn fork(_: &mut Tracer, thread: &mut Thread) -> Answer {
+    thread.is_before_fork = true;
+    PASS
+}
+
 /// `getpid`, `gettid` and `getppid`.
 pub(super) fn id(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     match thread.call() {
@@ -83,6 +89,7 @@ pub(super) fn signal(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let mut arguments = thread.arguments();
     let index = usize::from([SYS_tgkill, SYS_rt_tgsigqueueinfo].contains(&thread.call()));
     let signal = arguments[index + 1] as i32;
+    tracer.may_kill |= signal == SIGKILL;
     let mut targets = match arguments[index] as i32 {
         _ if !(0..=64).contains(&signal) => return Err(Errno::EINVAL.into()),
         INIT => return returns(0),
@@ -137,10 +144,14 @@ fn send(tracer: &mut Tracer, thread: &mut Thread, to: Pid, signal: i32, argument
 }
 
 /// The options of `prctl` that the filter does not let pass.
-pub(super) fn control(_: &mut Tracer, thread: &mut Thread) -> Answer {
+pub(super) fn control(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     match thread.arguments()[0] as i32 {
         // The first would lock the tracer out, and the second let strangers in.
         PR_SET_DUMPABLE | PR_SET_PTRACER => returns(0),
+        PR_SET_PDEATHSIG => {
+            tracer.may_kill |= thread.arguments()[1] as i32 == SIGKILL;
+            PASS
+        }
         _ => Err(Errno::EINVAL.into()),
     }
 }

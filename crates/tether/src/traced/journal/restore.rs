@@ -4,6 +4,7 @@ use super::survival::Fate;
 use super::{Edit, FileId};
 use crate::folder::{STORED, TRASH};
 use rustix::fs::{AtFlags, CWD, linkat, renameat};
+use rustix::io::Errno;
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions, Permissions};
@@ -123,10 +124,13 @@ fn names(trash: &Path, paths: &BTreeMap<FileId, PathBuf>, edits: &Edits) -> io::
     for (&(folder, name), slot) in &slots {
         let Some(source) = slot.wanted.map(staged) else { continue };
         // A folder cannot have two names, nor lie within itself. A file system check would drop such an entry too.
-        let _ = match is_folder(&source) {
+        let named = match is_folder(&source) {
             true => renameat(CWD, &source, &folders[&folder], name),
             false => linkat(CWD, &source, &folders[&folder], name, AtFlags::empty()),
         };
+        if let Err(Errno::NOSPC | Errno::DQUOT) = named {
+            named?;
+        }
     }
     Ok(())
 }

@@ -124,3 +124,18 @@ fn each_file_system_keeps_what_it_promises() {
         assert_eq!(after(&whole, FileSystem::Ext4, kept), ext4, "ext4: {script}");
     }
 }
+
+#[test]
+fn a_write_through_a_mapping_is_lost_wherever_it_lies_unless_it_is_synced() {
+    for offset in [3u64, 3 << 20, 1_000 << 20] {
+        let folder = Folder::new().unwrap();
+        let (size, second) = (offset + 9_000, offset + 5_000);
+        let commands = format!("create a, resize a {size}, map a {offset} kept, sync all, map a {second} lost");
+        for command in commands.split(", ") {
+            carry_out(&mut lock(&folder.journal), folder.path(), command).unwrap();
+        }
+        folder.lose_power(&PowerFailure::new(FileSystem::Posix, &|count| vec![false; count], false)).unwrap();
+        let at = |offset| read(&folder.path().join("a"), offset, 4).unwrap();
+        assert_eq!([at(offset), at(second)], [b"kept", &[0; 4]]);
+    }
+}

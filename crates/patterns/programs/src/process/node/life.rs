@@ -326,7 +326,8 @@ impl Remote {
         if self.life.phase == Phase::Running {
             self.seat.note(self.node, clocks(ctx), &|_| note.into());
             self.life.is_excused = true;
-            let resets = self.seat.session().tape.kills_reset();
+            // In the runs of older tapes a kill reset all connections.
+            let resets = self.seat.session().tape.version() < 3;
             if !resets && let Some(step) = self.seat.step(self.node, clocks(ctx), None, vec![Event::Kill]) {
                 self.use_machine(&step, ctx);
             }

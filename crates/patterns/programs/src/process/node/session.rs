@@ -4,7 +4,7 @@ use super::super::machines::{Job, Machines};
 use super::super::settings::{Config, FileSystem, Load};
 use super::super::{client, consent, store};
 use super::setup;
-use super::stop::Stop;
+use super::stop::{Cause, Stop};
 use super::tape::{Entry, Tape, lock};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::survival::OnCrash;
@@ -101,7 +101,14 @@ impl Session {
     /// Stops all programs because of one. They run the same code, so each would take as long to fail in the same way.
     pub(in super::super) fn stop(&self, node: NodeId, stop: Stop) {
         let (tape, steps) = (&self.tape, self.steps());
-        let explained = || stop.at(tape.name(node), tape.last_lines(node, steps), &tape.last_words(node, steps));
+        let explained = || {
+            let mut stop = stop.at(tape.name(node), tape.last_lines(node, steps), &tape.last_words(node, steps));
+            if let Some(doubt) = tape.doubts().first().filter(|_| stop.cause == Cause::Down) {
+                stop.cause = Cause::Limit;
+                stop.message += &format!("; that may be because {doubt}");
+            }
+            stop
+        };
         let stop = self.stopped.get_or_init(explained);
         self.tape.stop.get_or_init(|| stop.clone());
     }

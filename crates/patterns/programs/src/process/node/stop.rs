@@ -74,6 +74,7 @@ impl Stop {
             Trouble::Flood => "look for a loop that sends without sleeping, or raise `max_lines` in [config]",
             Trouble::LongLog => "log less, or raise `max_log` in [config]",
             Trouble::Forks => "let threads and child processes end, or use a pool",
+            Trouble::Shortage(_) => "make room in TMPDIR, raise the limits of `ulimit`, or use fewer --jobs",
             Trouble::NotAllowed => "add --yes if you trust its command",
             _ => "name a program in PATH, or an executable file by a path such as ./node",
         };

@@ -132,14 +132,14 @@ impl Tape {
         self.version.get().is_some()
     }
 
-    /// Whether it was read from a file of version 1.
-    pub(in super::super) fn is_former(&self) -> bool {
-        self.version.get() == Some(&1)
+    /// The version under whose rules it was recorded.
+    pub(in super::super) fn version(&self) -> u32 {
+        self.version.get().copied().unwrap_or(VERSION)
     }
 
-    /// Before version 3, `kill` reset all connections.
-    pub(super) fn kills_reset(&self) -> bool {
-        self.version.get().is_some_and(|version| *version < 3)
+    /// Whether it was read from a file of version 1.
+    pub(in super::super) fn is_former(&self) -> bool {
+        self.version() == 1
     }
 
     pub(super) fn record(&self, mut entry: Entry) -> Arc<Entry> {
