@@ -10,8 +10,10 @@ use std::collections::BTreeSet;
 fn place(test: &str, more: &str) -> Place {
     let ledger = if more.contains("ledger.command") { "" } else { "config.services.ledger.command = 'APP serve'" };
     let duration = if more.contains("duration") { "" } else { "duration = '6s'" };
+    // Many tests here look only at what a fault does to a service, and end before it.
+    let expect = if more.contains("expect.") { "" } else { "expect.ignores = ['faults-are-tested']" };
     let text = format!(
-        "title = 'T'\npattern = 'process'\n{duration}\n{ledger}\nconfig.services.ledger.port = 80\n\
+        "title = 'T'\npattern = 'process'\n{expect}\n{duration}\n{ledger}\nconfig.services.ledger.port = 80\n\
          config.test.command = '''{test}'''\n{more}"
     );
     let program = std::fs::read_to_string(format!("{FIXTURES}/application.py")).unwrap();
@@ -169,7 +171,10 @@ fn a_suspension_ends_with_its_process_and_takes_none_of_the_time_to_get_ready() 
     run(&place("APP say done", &format!("{late}\nfault = [{{ at = '100ms', for = '2s', suspend = 'ledger' }}]")))
         .exits(PASSED);
     let missed = "fault = [{ at = '1s', for = '2s', kill = 'ledger' }, { at = '2s', for = '2s', suspend = 'ledger' }]";
-    says(&run(&place("APP say done", missed)).exits(PASSED), "Warning ledger has no process to suspend");
+    says(
+        &run(&place("APP say done", &format!("expect.ignores = []\n{missed}"))).exits(UNKNOWN),
+        "ledger has no process to suspend",
+    );
     let endless = place("APP hold", "fault = [{ at = '1s', suspend = 'ledger' }]");
     says(&run(&endless).exits(BAD_INPUT), "this fault does not say how long it lasts");
 }
@@ -377,7 +382,6 @@ fn a_test_states_what_must_hold_in_four_ways() {
     let register = "config.test.model = 'register'";
     let audit = "config.test.finally = 'APP audit'";
     let stating_audit = "config.test.finally = 'APP audit && echo faultlab: always paid true'";
-    let load = &format!("{audit}\nconfig.test.load_only = true");
     let read = |answer: &str| format!(r#"APP say '{{"type":"invoke","f":"read"}}' '{answer}' "#);
     for (test, more, code, message) in [
         ("APP say 'faultlab: always paid true'", "", PASSED, "test-succeeds, paid"),
@@ -410,15 +414,9 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ("APP check_when_stopped || true", audit, PASSED, "test-succeeds"),
         ("APP like_npm APP check_when_stopped", audit, VIOLATED, "7 is lost"),
         ("APP sold_out", "", PASSED, "1 succeeded"),
-        ("APP pay", audit, PASSED, "what it checks at its end is lost"),
-        ("APP pay", stating_audit, PASSED, "what it checks at its end is lost"),
-        ("APP say 'test_a (t.T.test_a) ... FAIL' && sleep 99", audit, VIOLATED, "a failure: test_a (t.T.test_a)"),
-        ("APP say 'running 2 tests' 'test a ... FAILED' && sleep 99", audit, VIOLATED, "a failure: test a"),
-        ("APP say && printf .F && sleep 99", audit, UNKNOWN, "`.F` in its log may be a failure"),
-        ("APP say 'pays [FAILED]' && sleep 99", stating_audit, UNKNOWN, "`pays [FAILED]` in its log may be"),
-        ("APP say 'pays [FAILED]' 'faultlab: always a true' && sleep 99", "", PASSED, "in its log may be a failure"),
+        ("APP say && sleep 99", stating_audit, UNKNOWN, "what it checks at its end is lost"),
         ("APP pay", "config.test.finally = 'true'", UNKNOWN, "`finally` got no answer"),
-        ("APP register 1", "", PASSED, "nothing judges them"),
+        ("APP register 1", "", UNKNOWN, "nothing judges them"),
         (
             &read(r#"{"type":"fail"}' '{"type":"invoke","f":"write","value":1,"level":"INFO"}' '{"type":"ok"}"#),
             register,
@@ -430,7 +428,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (
             r#"APP say '{"type":"invoke","f":"write","value":1}' '{"type":"ok"}' "#,
             register,
-            PASSED,
+            UNKNOWN,
             "the test only writes",
         ),
         ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
@@ -441,36 +439,8 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
         ("APP say \"faultlab: always shown false $PYTEST_ADDOPTS\"", "", VIOLATED, "--capture=no"),
         ("APP say '= FAILURES =' 'E   7 is lost' '1 failed' && false", "", VIOLATED, "(exit status: 1): 7 is lost"),
-        ("APP say '--- FAIL: TestPay' && sleep 99", "", VIOLATED, "test reported a failure: --- FAIL: TestPay"),
-        ("APP say 'TAP version 13' 'not ok 1 - pays' && sleep 99", audit, VIOLATED, "a failure: not ok 1 - pays"),
-        ("APP say 'not ok 503 - retrying' FAILED && sleep 99", audit, UNKNOWN, "may be a failure"),
-        ("APP say 'not ok 503 - retrying' FAILED && sleep 99", load, PASSED, "test-succeeds"),
-        (
-            "APP say && if [ {number} = 2 ]; then echo 'panic: lost'; fi && sleep 99",
-            &format!("{audit}\nconfig.test.instances = 2"),
-            PASSED,
-            "test-2 did not end by itself, and `panic: lost`",
-        ),
-        (
-            "APP say '=== RUN   TestPay' 'faultlab: always paid true' && sleep 99",
-            "",
-            PASSED,
-            "test did not end by itself",
-        ),
-        ("APP say '=== RUN   TestPay' && sleep 99", audit, UNKNOWN, "test did not end by itself"),
-        ("APP say '= test session' 'a.py::pay FAILED' | cat", "", UNKNOWN, "remove what hides its status"),
-        ("APP pay", "config.test.finally = \"APP audit; echo '--- FAIL: TestA'\"", UNKNOWN, "finally ended with the"),
-        ("APP say F. 'FAILED (failures=1)' | cat", "", UNKNOWN, "remove what hides its status"),
-        ("APP say 'Ffaultlab: always a true' && sleep 99", "", PASSED, "in its log may be a failure"),
-        ("APP absent & APP say done; wait", "", PASSED, "`KeyError: 'absent'` in its log may be a failure"),
-        ("APP pay", "config.test.finally = 'APP audit | tee log'", PASSED, "that is the status of `tee`"),
-        ("APP say 'faultlab: always a true' && sleep 99", "", PASSED, "test has asked and printed nothing since"),
-        ("APP say 'AssertionError: lost'", "", PASSED, "an exception in a thread"),
-        ("APP say '= test session' '= 1 skipped in 1s ='", "", PASSED, "tests were skipped"),
-        ("APP say 'Ran 0 tests in 0.000s' OK", "", PASSED, "tests were skipped or not found"),
-        ("APP say 'faultlab: always a true' && printf F && sleep 99", "", PASSED, "`F` in its log may be a failure"),
-        ("APP log_tracebacks", "", PASSED, "was taken for source code and states nothing"),
-        ("APP log_tracebacks register", register, PASSED, "History"),
+        ("APP log_tracebacks", "", UNKNOWN, "source code which a traceback quotes"),
+        ("APP log_tracebacks register", register, UNKNOWN, "History"),
         (
             r#"bash -xc '"$@"; printf "faultlab: always paid %s\n" true' bash APP say"#,
             "",
@@ -481,14 +451,101 @@ fn a_test_states_what_must_hold_in_four_ways() {
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }
-    let handles_sigterm = run(&place("APP check_when_stopped || echo pytest", audit)).exits(PASSED);
-    assert!(!handles_sigterm.out.contains("did not end by itself"), "{}", handles_sigterm.out);
-    let only_load = run(&place("APP pay", load)).exits(PASSED);
-    assert!(!only_load.out.contains("did not end by itself"), "{}", only_load.out);
     let rare = place("APP say 'faultlab: sometimes refund false'", "");
     let swept = rare.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm"]).exits(UNKNOWN);
     says(&swept, "refund: it never happened");
-    says(&swept, "in 2 seeds: the test ended after");
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn the_exit_status_of_a_test_is_its_verdict_and_no_pipe_hides_it() {
+    for (test, code, message) in [
+        ("APP say 'a.py::test_state[FAILED] PASSED' 'AssertionError: handled' '1 skipped'", PASSED, "test-succeeds"),
+        ("APP say done; APP absent 2>&1 | tee log", VIOLATED, "(exit status: 1): KeyError"),
+        ("APP say done; echo x | APP absent 2>&1 | cat | tail -n 9", VIOLATED, "KeyError"),
+        (r#"sh -c '"$@" say done; "$@" absent | cat >log' sh APP"#, VIOLATED, "KeyError"),
+        ("APP absent | cat; APP say done", UNKNOWN, "a pipe hid that"),
+        ("APP say done | cat; yes | head -n 1", PASSED, "test-succeeds"),
+        ("APP say done; test $(echo a | grep b | wc -l) = 0", PASSED, "test-succeeds"),
+    ] {
+        says(&run(&place(test, "")).exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_test_that_was_cut_off_passes_only_if_it_kept_nothing_for_its_end() {
+    let audit = "config.test.finally = 'APP audit'";
+    let load = &format!("{audit}\nconfig.test.load_only = true");
+    for (test, more, code, message) in [
+        ("APP fetch 0", "", PASSED, "sold-once"),
+        ("APP fetch 0", audit, PASSED, "sold-once"),
+        ("APP say && sleep 99", load, PASSED, "final-check"),
+        ("APP say && sleep 99", audit, UNKNOWN, "test was cut off"),
+        ("APP pay", audit, PASSED, "test-succeeds"),
+        ("APP pay", "", UNKNOWN, "test was cut off"),
+        ("APP pay", "fault = [{ at = '1s', kill = 'test' }]", UNKNOWN, "test was cut off"),
+        ("echo '=== RUN   TestPay'; APP fetch 0", "", UNKNOWN, "test was cut off"),
+        ("APP say 'faultlab: always a true' && sleep 99", "", UNKNOWN, "has asked and printed nothing since"),
+        // These get more time than the run has.
+        ("APP pay 100; echo done", "", PASSED, "test-succeeds"),
+        ("APP pay 100; APP absent", "", VIOLATED, "KeyError"),
+    ] {
+        says(&run(&place(test, more)).exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_statement_counts_although_its_program_has_not_flushed_or_ended_it() {
+    for way in ["buffered /dev/stdout", "buffered /run/faultlab.log", "unended"] {
+        let worker = format!("config.services.worker.command = 'APP state_{way}'");
+        says(&run(&place("APP say done", &worker)).exits(VIOLATED), "✗ balanced");
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_service_that_ends_without_a_fault_is_a_violation_unless_its_file_allows_that() {
+    let worker = |settings: &str| place("APP say done", &format!("config.services.w = {{ {settings} }}"));
+    let once = |end: &str| format!("command = 'mkdir ran || exec sleep 99; echo bye; {end}'");
+    for (end, how) in [("exit 0", "exit status: 0"), ("exit 3", "exit status: 3"), ("kill -ABRT $$", "signal: SIGABRT")]
+    {
+        says(&run(&worker(&once(end))).exits(VIOLATED), &format!("w ended by itself ({how}): bye"));
+        says(&run(&worker(&(once(end) + ", may_exit = true"))).exits(PASSED), "was started again");
+    }
+    let passed = run(&worker("command = 'sleep 99'")).exits(PASSED);
+    assert!(!passed.out.contains("no-race-reports"), "{}", passed.out);
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_run_goes_on_until_it_can_be_judged_and_so_does_its_tape() {
+    // Like a broker that waits for its old registration to expire.
+    let slow = "config.services.ledger.command = 'mkdir ran || sleep 15; APP serve'\nconfig.test.finally = 'APP audit'
+        config.test.load_only = true\nfault = [{ at = '1s', kill = 'ledger' }]";
+    // Linux resends after 0.2, 0.6, 1.4, 3, 6.2 and 12.6 s, and the partition lasts for 6.5 s.
+    let stalled = "duration = '10s'\nconfig.test.until = '7500ms'\nconfig.test.load_only = true
+        config.services.sender = { command = 'APP post_late', after = ['ledger'] }\nconfig.test.finally = 'APP count 1'
+        fault = [{ at = '900ms', for = '6500ms', partition = [['sender'], ['ledger']] }]";
+    for (more, event) in [(slow, "ledger keeps the run going"), (stalled, "booked late")] {
+        let place = place("APP say done", more);
+        says(&place.run(&["run", "s.toml", "--no-page", "--verify"]).exits(PASSED), "Verified");
+        tells(&place, "s/story.txt", &[event, "finally → ledger"]);
+        place
+            .run(&["run", "s.toml", "--tape", "out/process/s/tape.jsonl", "--out", "again", "--no-page"])
+            .exits(PASSED);
+        assert!(place.read("out/process/s/trace.jsonl") == place.read("again/process/s/trace.jsonl"));
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn faults_that_no_request_meets_leave_a_run_unknown() {
+    let late = place("APP say done", "expect.ignores = []\nfault = [{ at = '2s', kill = 'ledger' }]");
+    says(&run(&late).exits(UNKNOWN), "before the first fault");
+    late.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "written"]).exits(UNKNOWN);
+    late.run(&["run", "s.toml", "--no-files", "--set", "expect.ignores=['faults-are-tested']"]).exits(PASSED);
 }
 
 #[test]
@@ -501,28 +558,19 @@ fn a_card_of_a_history_shows_the_operations_that_its_finding_names() {
 
 #[test]
 #[ignore = "needs Python 3"]
-fn a_warning_reaches_each_form_of_a_result() {
-    const WARNING: &str = "test did not end by itself";
-    let more = "config.test.finally = 'APP audit'\nvariants.other.seed = 2";
-    let quiet = place("APP pay", more);
+fn a_doubt_reaches_each_form_of_a_result() {
+    let outside = env!("CARGO_TARGET_TMPDIR");
+    let place = place(&format!("for name in a b c; do true >{outside}/$name || true; done; APP say done"), "");
     for command in [
         "run s.toml --no-files",
-        "run s.toml# --no-files --quiet",
-        "run s.toml# --no-files --json",
-        "sweep s.toml# --seeds 2 --mix calm --quiet",
-        "sweep s.toml# --seeds 2 --mix calm --json --junit",
+        "run s.toml --no-files --quiet",
+        "run s.toml --no-files --json",
+        "sweep s.toml --seeds 2 --mix calm",
+        "sweep s.toml --seeds 2 --mix calm --json",
     ] {
-        says(&quiet.run(&Vec::from_iter(command.split(' '))).exits(PASSED), WARNING);
+        let ran = place.run(&Vec::from_iter(command.split(' '))).exits(UNKNOWN);
+        says(&ran, "could not change");
     }
-    assert!(quiet.read("junit.xml").contains(&format!("<system-err>warning: in 2 seeds: {WARNING}")));
-    let annotated = quiet.run(&["run", "s.toml#", "--no-files", "--quiet", "--github"]).exits(PASSED);
-    says(&annotated, &format!("::warning file=s.toml::{WARNING}"));
-
-    let outside = env!("CARGO_TARGET_TMPDIR");
-    let noisy = place(&format!("for name in a b c d e f; do true >{outside}/$name || true; done; APP pay"), more);
-    let swept = noisy.run(&["sweep", "s.toml#", "--seeds", "2", "--mix", "calm"]).exits(PASSED);
-    says(&swept, WARNING);
-    assert_eq!(swept.out.matches("could not change").count(), 1, "{}", swept.out);
 }
 
 #[test]
@@ -531,17 +579,11 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
     let ledger = |command: &str| format!("duration = '14s'\nconfig.services.ledger.command = '{command}'");
     let stuck = "config.services.ledger.command = 'APP serve once'\nfault = [{ at = '1s', kill = 'ledger' }]";
     let slow_second_start = "config.test.finally = 'APP audit'
-config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 1', ready = 'up' }";
+config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 1', ready = 'up', may_exit = true }";
     let cycle = "config.services.ledger.after = ['a']\nconfig.services.a = { command = 'true', after = ['ledger'] }";
     for (test, more, code, message) in [
-        ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 10s"),
-        ("APP say done", ledger("sh -c \"echo no key; exit 3\""), VIOLATED, "times (exit status: 3): no key"),
-        (
-            "APP say done",
-            "config.services.ledger.command = 'sleep 99'".into(),
-            UNKNOWN,
-            "did not listen on port 80 before",
-        ),
+        ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 1m"),
+        ("APP say done", ledger("sh -c \"echo no key; exit 3\""), VIOLATED, "(exit status: 3): no key"),
         ("APP say done", ledger("absent"), BAD_INPUT, "`absent` cannot be run: it is not in PATH"),
         ("APP say done", "config.services.ledger.setup = 'echo no room; false'".into(), BAD_INPUT, "its log: no room"),
         ("APP say done", "config.services.ledger.setup = 'sleep 9999'".into(), BAD_INPUT, "it does not end"),
@@ -558,12 +600,6 @@ config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 
             "`args` cannot be added: a quote",
         ),
         ("APP pay", "config.until = '2s'".into(), BAD_INPUT, "`until` belongs to [config.test]"),
-        (
-            "APP pay",
-            "config.test.model = 'set'\nconfig.test.load_only = true".into(),
-            BAD_INPUT,
-            "leave out `load_only`",
-        ),
         ("APP say done", cycle.into(), BAD_INPUT, "wait for each other: a → ledger → a"),
         ("APP say done", "config.services.ledger.after = ['leger']".into(), BAD_INPUT, "did you mean `ledger`"),
         ("APP {ledgr}", String::new(), VIOLATED, "is no placeholder; did you mean `{ledger}`?"),
@@ -579,8 +615,8 @@ config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 
             UNKNOWN,
             "the test still tried in vain",
         ),
-        ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), UNKNOWN, "must stay in the foreground"),
-        ("APP pay", slow_second_start.into(), UNKNOWN, "because w was not ready; run longer"),
+        ("APP say done", "config.services.w.command = 'sleep 99 &'".into(), VIOLATED, "w ended by itself"),
+        ("APP pay", slow_second_start.into(), VIOLATED, "w did not log `up`"),
         ("APP say", "config.test.finally = 'sleep 99'".into(), UNKNOWN, "`finally` had not ended"),
     ] {
         says(&run(&place(test, &more)).exits(code), message);
@@ -616,7 +652,7 @@ fn a_power_failure_is_named_only_if_it_came_before_the_violation() {
 #[ignore = "needs Python 3"]
 fn a_service_that_has_recovered_is_in_no_loop_and_a_loop_is_told_by_its_last_end() {
     let with_worker = |settings: &str| {
-        let worker = format!("duration = '1800ms'\nconfig.services.worker = {{ {settings} }}");
+        let worker = format!("duration = '1800ms'\nconfig.services.worker = {{ {settings}, may_exit = true }}");
         run(&place("APP say done", &worker))
     };
     let fails_thrice = "echo >>starts; test $(wc -l <starts) -gt 3 || exit 1";
@@ -661,7 +697,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         (
             "APP half_works GET w",
             &format!("{silent}\nconfig.test.finally = 'APP audit'"),
-            PASSED,
+            UNKNOWN,
             "all of the test's requests to w failed",
         ),
         ("APP fetch 0", "config.services.ledger.command = 'APP serve hangs-late'", UNKNOWN, "still tried in vain"),
@@ -675,8 +711,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         ("APP wait_for_job", store, PASSED, "1 no answer"),
         ("APP wait_for_job only", store, UNKNOWN, "still tried in vain"),
         ("APP fetch 0 w", silent, UNKNOWN, "story.txt has its attempts"),
-        ("timeout 5 APP pay || true", never_back, PASSED, "still failed when it ended"),
-        ("APP say done", never_back, PASSED, "ledger was not ready again, and may be stuck: it did not listen on port"),
+        ("timeout 5 APP pay || true", never_back, VIOLATED, "ledger did not listen on port 80"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
     }

@@ -164,7 +164,16 @@ impl<P: Protocol> Judge<P> {
             }
             watch.claims.close(complete, &mut judged);
         }
-        let Findings { remarks, mut attachments, reasons, untested, .. } = self.findings;
+        let Findings { remarks, mut attachments, mut reasons, untested, doubts, .. } = self.findings;
+        for (doubt, whys) in doubts {
+            let claim = doubt.property();
+            if !whys.is_empty() {
+                reasons.0.push((claim.name, whys.join(" · ")));
+                judged.push(Judged { claim, standing: PropertyStatus::Unknown });
+            } else if claim.kind == Kind::Sometimes {
+                judged.push(Judged { claim, standing: PropertyStatus::Happened(world.now()) });
+            }
+        }
         attachments.extend([Attachment::new(reasons), Attachment::new(untested)]);
         (judged, remarks, attachments)
     }

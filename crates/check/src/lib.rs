@@ -11,6 +11,7 @@
 //!
 //! [`liveness`] has ready monitors for what must happen in time, and a table that says which to use.
 
+mod doubt;
 pub mod exhaustive;
 mod fork;
 #[doc(hidden)]
@@ -25,6 +26,7 @@ mod old_names;
 mod premise;
 pub mod violation;
 
+pub use doubt::Doubt;
 pub use faultlab_core::sim::Remark;
 pub use faultlab_history::{
     Verdict, convergence, history, judgement, linearizability, models, sequential, sessions, story, transactions,
@@ -52,7 +54,7 @@ pub use liveness::{progress::PROGRESS, settling::SETTLING};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::{Attachment, World};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 /// When a property must hold.
@@ -178,6 +180,7 @@ pub struct Findings {
     remarks: Vec<Remark>,
     attachments: Vec<Attachment>,
     reasons: Reasons,
+    doubts: BTreeMap<Doubt, Vec<String>>,
     untested: Untested,
     panic: Option<Violation>,
 }
@@ -236,6 +239,11 @@ impl Findings {
     /// It is unknown whether the property `name` holds; `why` gives the reason in a sentence. Never a pass.
     pub fn unknown(&mut self, name: &'static str, why: impl Into<String>) {
         self.found.push((name, Finding::Unknown(why.into())));
+    }
+
+    /// The run proves less than a pass would claim, for each of these reasons. Without any, it was checked for this doubt and is free of it.
+    pub fn doubt(&mut self, doubt: Doubt, reasons: impl IntoIterator<Item = String>) {
+        self.doubts.entry(doubt).or_default().extend(reasons);
     }
 
     /// The run has not put the property to the test; `why` says what was missing, as in "no order was placed". Summaries then do not list

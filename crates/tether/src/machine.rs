@@ -22,6 +22,8 @@ pub struct Machine {
     pub logs_output: bool,
     /// Whether a step ends after each line of the log, so that the host can act before the program does anything else.
     pub yields_after_logs: bool,
+    /// Whether it fails if a command before a pipe does, as a shell with `pipefail` would.
+    pub fails_with_pipelines: bool,
     /// In how many of a million cases a reader gets the bytes of a packet in two pieces.
     pub splits_per_million: u32,
     /// How many process ids count as used. The program gets the next ones.
@@ -44,6 +46,7 @@ impl Default for Machine {
             has_disk: false,
             logs_output: false,
             yields_after_logs: false,
+            fails_with_pipelines: false,
             splits_per_million: 0,
             used_ids: 0,
             watched_files: Vec::new(),

@@ -1,5 +1,6 @@
 """The programs of small applications. The first argument names one."""
 import contextlib
+import ctypes
 import json
 import os
 import select
@@ -104,6 +105,7 @@ def listen():
 
 
 def pay(payments=1000):
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     for number in range(int(payments)):
         while True:
             try:
@@ -207,6 +209,26 @@ def check_when_stopped():
 def state_when_stopped():
     signal.signal(signal.SIGTERM, lambda *_: (print("faultlab: always kept false 7 is lost"), os._exit(0)))
     urlopen("http://ledger/")
+    time.sleep(1000)
+
+
+def state_buffered(path):
+    libc = ctypes.CDLL(None)
+    libc.fopen.restype = ctypes.c_void_p
+    libc.fputs(b"faultlab: always balanced false\n", ctypes.c_void_p(libc.fopen(path.encode(), b"w")))
+    time.sleep(1000)
+
+
+def state_unended():
+    os.write(1, b"faultlab: always balanced false")
+    time.sleep(1000)
+
+
+def post_late():
+    """Sends a request after a second, on a connection that was open before."""
+    connection = socket.create_connection(("ledger", 80))
+    time.sleep(1)
+    connection.sendall(b"POST /late HTTP/1.0\r\n\r\n")
     time.sleep(1000)
 
 

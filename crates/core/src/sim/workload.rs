@@ -218,6 +218,12 @@ impl<P: Protocol> Driver<P> {
         (at < self.until).then_some(at)
     }
 
+    /// Lets operations begin until a later time. Returns the clients that were no longer asked.
+    pub(super) fn prolong(&mut self, until: Time) -> Vec<usize> {
+        let earlier = std::mem::replace(&mut self.until, until);
+        (0..self.clients.len()).filter(|client| self.clients[*client].next.0 >= earlier).collect()
+    }
+
     /// The client will be asked by this event.
     #[inline]
     pub(super) fn asks(&mut self, client: usize, by: EventId) {

@@ -113,6 +113,7 @@ pub struct Panic {
 pub struct World<P: Protocol> {
     now: Time,
     until: Time,
+    overtime: fn(&mut Self) -> Option<Span>,
     seed: u64,
     limits: Limits,
     on_crash: OnCrash,
@@ -187,6 +188,7 @@ impl<P: Protocol> World<P> {
         let mut world = Self {
             now: Time::ZERO,
             until: Time::ZERO + duration,
+            overtime: |_| None,
             seed,
             limits,
             on_crash: nodes.on_crash,
@@ -293,11 +295,23 @@ impl<P: Protocol> World<P> {
             }
         });
         let Some((time, event)) = self.queue.pop_until(self.until) else {
-            self.now = self.until;
-            return self.finish(End::Finished);
+            return self.reach_end();
         };
         self.now = time;
         Some(self.handle(|world| world.dispatch(event)))
+    }
+
+    /// Whenever the run would end, `overtime` may give it more time. It must not do so for ever.
+    pub fn allow_overtime(&mut self, overtime: fn(&mut Self) -> Option<Span>) {
+        self.overtime = overtime;
+    }
+
+    #[cold]
+    fn reach_end(&mut self) -> Option<Step> {
+        self.now = self.until;
+        let Some(more) = (self.overtime)(self) else { return self.finish(End::Finished) };
+        self.until = self.until + more;
+        self.step()
     }
 
     /// Observers have seen what the last step changed.

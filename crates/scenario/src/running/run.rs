@@ -242,7 +242,7 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         let gauge = |track: &Track| GaugeReport::of(track, name(track));
         report.gauges = kept.gauges.iter().filter_map(gauge).collect();
         report.history = kept.history;
-        report.trace = Some(trace(file, about, run, kept.recorder, kept.gauges));
+        report.trace = Some(trace(file, about, run, ran.ended, kept.recorder, kept.gauges));
     }
     report
 }
@@ -426,13 +426,20 @@ fn verdict(properties: &[PropertyReport], expectations: &[Expectation], end: End
     }
 }
 
-fn trace(file: &Common, about: &About, run: &Blueprint, mut recorder: Recorder, gauges: Vec<Track>) -> Trace {
+fn trace(
+    file: &Common,
+    about: &About,
+    run: &Blueprint,
+    ended: Time,
+    mut recorder: Recorder,
+    gauges: Vec<Track>,
+) -> Trace {
     let header = Header {
         version: env!("CARGO_PKG_VERSION").into(),
         title: file.title.clone(),
         pattern: about.name.into(),
         seed: run.seed,
-        duration: file.duration,
+        duration: file.duration.max(ended.since(Time::ZERO)),
         nodes: run.nodes.clone(),
     };
     Trace { header, left_out: recorder.left_out(), records: recorder.take(), gauges }

@@ -86,6 +86,12 @@ impl Descriptors {
         target
     }
 
+    /// The inode of the pipe behind a descriptor, if the program has made that pipe.
+    pub(super) fn own_pipe(&self, thread: &Thread, descriptor: u32) -> Option<u64> {
+        let file = file(thread, descriptor).filter(|file| FileType::from_raw_mode(file.st_mode) == FileType::Fifo)?;
+        (!self.special.contains_key(&(file.st_dev, file.st_ino))).then_some(file.st_ino)
+    }
+
     /// The flags of that descriptor, as `open` takes them.
     pub(super) fn flags(&mut self, thread: &Thread) -> i32 {
         *self

@@ -33,6 +33,7 @@ mod group;
 mod input;
 mod journal;
 mod network;
+mod pipelines;
 mod places;
 mod private;
 mod process;
@@ -134,6 +135,7 @@ struct Tracer {
     must_switch: bool,
     private: private::Private,
     output: Output,
+    pipelines: pipelines::Pipelines,
     warned: Vec<Notice>,
     step_begun: Instant,
     watch: Arc<watchdog::Watch>,

@@ -126,6 +126,7 @@ pub fn simulated_on(
         busy_for: Duration::ZERO,
         private,
         output: Output::new(launch.limits),
+        pipelines: Default::default(),
         warned: Vec::new(),
         step_begun: Instant::now(),
         watch,

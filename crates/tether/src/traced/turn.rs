@@ -80,7 +80,9 @@ impl Tracer {
         self.end_shell_with(id, stop);
         self.end_process(id);
         self.release(id);
+        self.pipelines.end(id, &how);
         if id == self.group.0 {
+            let how = (stop == Stop::Exited(0)).then(|| self.hidden_failure()).flatten().unwrap_or(how);
             self.ending.get_or_insert((Trouble::Ended(how), 0));
         }
     }
@@ -128,6 +130,7 @@ impl Tracer {
                 *thread = Thread::new(thread.process, thread.process)?;
                 self.release(thread.id);
                 self.timers.iter_mut().for_each(|timer| timer.end_with_program(thread.id));
+                self.note_command(thread);
                 self.equip(thread)
             }
             _ => self.on_child(thread, event),

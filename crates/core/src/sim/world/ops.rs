@@ -4,8 +4,8 @@ use super::handle::code;
 use super::{Event, World};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Input, OpId, Protocol};
-use crate::engine::NodeId;
 use crate::engine::trace::{DropReason, Outcome, RecordId, RecordKind};
+use crate::engine::{NodeId, Span};
 use crate::sim::host::Waiting;
 use crate::sim::operations::OpenOp;
 use std::hash::Hash;
@@ -32,6 +32,12 @@ impl<P: Protocol> World<P> {
         if let Some(at) = driver.after(client, now) {
             driver.asks(client, self.queue.push(at, Event::Ask(client)));
         }
+    }
+
+    /// Lets the workload, which has stopped, ask its clients again for some time.
+    pub fn resume_load(&mut self, time: Span) {
+        let idle = self.driver.as_mut().map(|driver| driver.prolong(self.now + time));
+        idle.into_iter().flatten().for_each(|client| self.ask_again(client));
     }
 
     pub(super) fn invoke(&mut self, node: NodeId, op: P::Op) {

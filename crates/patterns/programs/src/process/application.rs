@@ -48,6 +48,10 @@ pub(crate) struct Service {
     /// Whether it starts again when it has ended, after 100 ms and up to 2 s.
     #[serde(default = "yes", skip_serializing_if = "Clone::clone")]
     pub(super) restart: bool,
+    /// Whether it may end by itself, as a service does that leaves errors to its supervisor. Otherwise that violates
+    /// `nodes-keep-running`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) may_exit: bool,
     /// Whether it is a job, such as a migration. It is ready when it has ended with the status 0, and does not start again then.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) once: bool,
@@ -80,7 +84,7 @@ pub(crate) struct Test {
     /// A check of the final state. It runs when the test and all faults have ended. If it fails, its last lines are the finding.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) finally: Option<Command>,
-    /// The test only makes requests, and leaves all checks to `finally` or to the services. So nothing is lost if it is cut off.
+    /// The test checks nothing at its end, so nothing is lost if it is cut off.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) load_only: bool,
     /// When random faults begin. Default: at once, so that they also hit the start of the services, and may leave the test no time.
@@ -228,9 +232,6 @@ impl Mistakes {
         if let Some(level) = test.level.as_ref().filter(|level| test.request(level).is_none()) {
             let help = help_for("levels", level, Request::levels().chain(Consistency::ALL.map(|(name, _)| name)));
             self.add(&[TEST, "level"], format!("there is no level `{level}`"), help);
-        }
-        if test.load_only && test.model.is_some() {
-            self.add(&[TEST, "load_only"], "a test with a `model` checks its history", "leave out `load_only`");
         }
         for (key, is_given) in [("level", test.level.is_some()), ("initial", test.initial.is_some())] {
             if is_given && test.model.is_none() {

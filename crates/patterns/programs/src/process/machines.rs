@@ -71,6 +71,11 @@ impl Job {
         matches!(self, Self::Service | Self::Once)
     }
 
+    /// Whether others wait until it is ready.
+    pub(super) fn listens(self) -> bool {
+        self.is_service() || self == Self::Server
+    }
+
     pub(super) fn is_test(self) -> bool {
         matches!(self, Self::Test | Self::Finally)
     }
@@ -98,6 +103,7 @@ pub(super) struct Machine {
     pub(super) after: Vec<NodeId>,
     /// Whether it starts again after a fault that has no end of its own.
     pub(super) restarts: bool,
+    pub(super) may_exit: bool,
 }
 
 impl Machine {
@@ -179,6 +185,8 @@ impl Machines {
         machine.hosts = self.hosts(node);
         machine.has_disk = config.has_disk();
         machine.logs_output = !own.job.speaks_json();
+        let is_load = own.job == Job::Test && config.test.as_ref().is_some_and(|test| test.load_only);
+        machine.fails_with_pipelines = own.job.is_test() && !is_load;
         machine.splits_per_million = config.split_writes.map_or(0, |share| share.as_ppm());
         machine.watched_files = config.files.keys().cloned().collect();
         let files = config.files.iter().chain(&own.files).map(fill_value).collect();
@@ -280,6 +288,7 @@ fn application(services: &BTreeMap<String, Service>, test: &Test) -> Vec<Machine
             ready: service.ready.clone(),
             after: nodes_where(&|other| service.after.contains(other)),
             restarts: service.restart,
+            may_exit: service.may_exit,
         });
     }
     let of_test = |name: String, service: &str, job, key, command: Option<&Command>| Machine {

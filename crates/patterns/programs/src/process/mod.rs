@@ -102,7 +102,7 @@ impl Pattern for Nodes {
         }
         let mut drivers = directory.drivers();
         for (client, server) in directory.clients().zip(directory.servers().cycle()) {
-            cluster.client(directory.name(client), Client::new(server, drivers.next(), load));
+            cluster.client(directory.name(client), Client::new(server, drivers.next(), load, seat.clone()));
         }
         for driver in directory.drivers() {
             cluster.bystander(&machines.get(driver).name, remote(driver));

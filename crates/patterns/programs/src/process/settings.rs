@@ -72,7 +72,7 @@ faultlab_kit::settings! {
         /// With a driver or a client: the port on which each server must listen before its clients begin; 0 is any.
         ready: u16 = 0;
         /// How long a server has for that after each start.
-        ready_within: Span = Span::from_secs(10), from Span::from_millis(1);
+        ready_within: Span = Span::from_secs(60), from Span::from_millis(1);
         /// Other commands for some servers: [{ nodes = ["n1"], command = ["./replica"], ready = 6379 }].
         program: Vec<Program> = Vec::new();
         /// The files with which each folder begins: { "redis.conf" = "port 6379" }.

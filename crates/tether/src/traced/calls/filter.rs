@@ -25,7 +25,7 @@ pub(super) const HARMLESS: &[i64] = &[
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack, SYS_signalfd,
     SYS_signalfd4,
     // Reading what is open, and new descriptors that lead nowhere else.
-    SYS_fstat, SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
+    SYS_lseek, SYS_pread64, SYS_preadv, SYS_getdents, SYS_getdents64, SYS_readahead,
     SYS_fadvise64, SYS_fgetxattr, SYS_flistxattr, SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair,
     SYS_eventfd, SYS_eventfd2, SYS_epoll_create, SYS_epoll_create1, SYS_inotify_init, SYS_inotify_init1,
     SYS_inotify_rm_watch,
@@ -66,8 +66,6 @@ pub(in crate::traced) fn rules() -> Result<BTreeMap<i64, Vec<SeccompRule>>, Back
     // same question of other runtimes must stop, since they may ask it in a loop.
     let of_go = [(2, 128), (3, 0), (4, 0)].map(|(index, value)| condition(index, SeccompCmpOp::Eq, value));
     rules.insert(SYS_epoll_pwait, vec![SeccompRule::new(of_go.into_iter().collect::<Result<_, _>>()?)?]);
-    // The C library's `fstat`.
-    rules.insert(SYS_newfstatat, vec![bits(3, AT_EMPTY_PATH, AT_EMPTY_PATH)?]);
     // With higher numbers root can take pages of the real machine out of service.
     rules.insert(SYS_madvise, vec![SeccompRule::new(vec![condition(2, SeccompCmpOp::Lt, MADV_HWPOISON)?])?]);
     Ok(rules)

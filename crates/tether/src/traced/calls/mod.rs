@@ -138,6 +138,7 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_shmat, SYS_shmctl], segments::access),
     (&[SYS_getrusage, SYS_times, SYS_sysinfo], system::usage),
     (&[SYS_statfs, SYS_fstatfs], system::file_system),
+    (&[SYS_fstat, SYS_newfstatat], system::file_status),
     (&[SYS_exit], system::exit),
     // A process stays on its core, and keeps its real priority.
     (&[SYS_sched_setaffinity, SYS_ioprio_set], |_, _| returns(0)),

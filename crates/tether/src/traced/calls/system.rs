@@ -3,6 +3,7 @@
 use super::{Answer, PASS, returns};
 use crate::traced::Tracer;
 use crate::traced::clock::SECOND;
+use crate::traced::descriptors::Target;
 use crate::traced::facts::MEMORY;
 use crate::traced::thread::{State, Thread, Wait};
 use nix::errno::Errno;
@@ -84,6 +85,27 @@ pub(super) fn file_system(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let free = if tracer.is_disk_full { 0 } else { blocks / 2 };
     // Behind the blocks come the inodes and the id.
     thread.write_words(address, [kind, block_size, blocks, free, free, blocks, blocks / 2, 0])?;
+    returns(0)
+}
+
+/// `fstat` calls the log a terminal, so that the C library writes each line at once. A statement that waited in its buffer would be lost.
+/// Standard error has no buffer, and `isatty` still says no, so programs print no colours.
+pub(super) fn file_status(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    /// The places of `st_mode` and `st_rdev`, and the device `/dev/pts/0`.
+    const MODE: u64 = 24;
+    const DEVICE: u64 = 40;
+    const TERMINAL: u64 = libc::makedev(136, 0);
+    let address = match (thread.call(), thread.arguments()) {
+        (libc::SYS_fstat, [_, address, ..]) => address,
+        (_, [_, path, address, ..]) if thread.read(path, 1).is_ok_and(|first| first == [0]) => address,
+        _ => return PASS,
+    };
+    if thread.descriptor() == 2 || !matches!(tracer.descriptors.target(thread), Target::Log) {
+        return PASS;
+    }
+    thread.attempt(thread.call(), thread.arguments())?;
+    thread.write(address + MODE, &(libc::S_IFCHR | 0o666).to_le_bytes())?;
+    thread.write_words(address + DEVICE, [TERMINAL])?;
     returns(0)
 }
 

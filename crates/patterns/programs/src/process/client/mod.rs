@@ -217,7 +217,7 @@ impl Program for Running {
         match event {
             Event::Packet(packet) => self.socket.deliver(packet),
             Event::Terminate => self.is_terminated = true,
-            Event::Suspend => self.is_suspended = true,
+            Event::Suspend | Event::Kill => self.is_suspended = true,
             Event::Resume => self.is_suspended = false,
             _ => {}
         }

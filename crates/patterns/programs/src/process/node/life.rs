@@ -66,7 +66,7 @@ pub(in super::super) struct Life {
     /// If it has got `SIGTERM`: when its grace is over, and whether it was killed for not ending by then.
     end_of_grace: Option<u64>,
     pub(in super::super) is_overdue: bool,
-    /// Whether it has died of that signal.
+    /// Whether it has died of that signal, or of a fault, and so has no exit status of its own.
     pub(in super::super) was_cut_short: bool,
     /// For the final check: whether a service was not ready at its time, and whether it has waited for that one to settle.
     pub(super) has_waited: bool,
@@ -142,6 +142,11 @@ impl Remote {
 
     /// The time for a start has come.
     pub(super) fn on_due(&mut self, ctx: &mut Context<Msg>) {
+        if self.job == Job::Finally
+            && let Some(wait) = self.seat.session().wait_for_tcp(ctx.steady().as_nanos(), self.settle())
+        {
+            return ctx.arm(Timer::Launch, wait);
+        }
         self.life.is_due = true;
         let is_first_start = self.life.launched_at.is_none() && (self.job == Job::Driver || !ctx.disk().has_folder);
         // A service that a fault keeps down for ever would hold the final check up.
@@ -173,15 +178,14 @@ impl Remote {
         // A service that has only just come back has work to catch up on.
         if self.job == Job::Finally && self.life.has_waited && !std::mem::replace(&mut self.life.has_settled, true) {
             self.life.is_due = false;
-            return ctx.arm(Timer::Launch, self.half_of_settle());
+            return ctx.arm(Timer::Launch, self.settle() / 2);
         }
         self.release_held(ctx);
         self.launch_if_free(ctx);
     }
 
-    fn half_of_settle(&self) -> Span {
-        let settle = self.seat.session().plan.config.test.as_ref().and_then(|test| test.settle);
-        Span::from_nanos(settle.unwrap_or_default().as_nanos() / 2)
+    fn settle(&self) -> Span {
+        self.seat.session().plan.config.test.as_ref().and_then(|test| test.settle).unwrap_or_default()
     }
 
     fn launch_if_free(&mut self, ctx: &mut Context<Msg>) {
@@ -220,7 +224,7 @@ impl Remote {
     }
 
     pub(super) fn setup_timeout(&self) -> Span {
-        if self.job.speaks_json() { SETUP_TIMEOUT } else { self.seat.session().plan.config.ready_within }
+        if self.job.speaks_json() { SETUP_TIMEOUT } else { self.seat.session().ready_within() }
     }
 
     pub(super) fn notice_readiness(&mut self, step: &Step, ctx: &mut Context<Msg>) {
@@ -280,8 +284,7 @@ impl Remote {
         let is_done = self.job == Job::Once && how == SUCCESS && !self.life.is_excused;
         self.life.was_cut_short = self.life.is_ending() && [TERMINATED, "signal: SIGTERM"].contains(&how.as_str());
         // A test may check its results when it is told to stop.
-        let has_failed =
-            self.job.is_test() && how.starts_with("exit status") && ![SUCCESS, TERMINATED].contains(&how.as_str());
+        let has_failed = self.job.is_test() && how != SUCCESS && !self.life.was_cut_short;
         if has_failed || !self.life.is_excused && !is_done {
             let at = ctx.steady().as_nanos();
             self.life.exits.push(Exit { at, how: how.clone(), lived: self.life.lived(at) });
@@ -326,6 +329,7 @@ impl Remote {
         if self.life.phase == Phase::Running {
             self.seat.note(self.node, clocks(ctx), &|_| note.into());
             self.life.is_excused = true;
+            self.life.was_cut_short = true;
             // In the runs of older tapes a kill reset all connections.
             let resets = self.seat.session().tape.version() < 3;
             if !resets && let Some(step) = self.seat.step(self.node, clocks(ctx), None, vec![Event::Kill]) {
@@ -385,7 +389,7 @@ impl Remote {
         if self.life.phase == Phase::Waiting {
             self.life.phase = Phase::Over;
         }
-        self.terminate(self.half_of_settle(), ctx);
+        self.terminate(self.settle() / 2, ctx);
     }
 
     pub(super) fn on_end_of_grace(&mut self, ctx: &mut Context<Msg>) {

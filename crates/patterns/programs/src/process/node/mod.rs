@@ -24,6 +24,7 @@ mod transport;
 pub(super) use finding::{LATER, finding};
 pub(super) use life::{Phase, SUCCESS};
 pub(super) use session::{LOST, Plan, STARTS_AGAIN, Seat, Session};
+pub(super) use stop::SERVICE_HAS_ENDED;
 #[doc(hidden)]
 pub use stop::{Cause, Stop};
 pub(super) use tape::{Entry, Tape, call_and_files, last_of, lock};
@@ -247,6 +248,7 @@ impl Actor<Msg> for Remote {
             Timer::Timeout => self.on_timeout(ctx),
             Timer::Transport => {
                 let packets = self.transport.on_timer(ctx);
+                self.seat.session().note_backoff(ctx.steady().as_nanos(), self.transport.last_repetition());
                 self.deliver_packets(packets, ctx);
             }
             Timer::Probe => {

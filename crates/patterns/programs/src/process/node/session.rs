@@ -11,7 +11,7 @@ use faultlab_core::engine::survival::OnCrash;
 use faultlab_core::engine::{NodeId, Span, Time};
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use tether::{Clocks, Event, Folder, PowerFailure, Program, Step};
 
@@ -21,6 +21,9 @@ type Started = Result<Box<dyn Program>, Box<Step>>;
 /// How the note of a restart begins, and how it does if a power failure took something back.
 pub(in super::super) const STARTS_AGAIN: &str = "starts again";
 pub(in super::super) const LOST: &str = "starts again, and has lost in the power failure";
+
+/// How the note begins that lets a run go on beyond its `duration`.
+const GOES_ON: &str = "keeps the run going, since it ";
 
 /// So many of the lost changes are named.
 const NAMED: usize = 6;
@@ -34,10 +37,14 @@ pub(in super::super) struct Plan {
     pub(in super::super) machines: Machines,
     pub(in super::super) file_system: FileSystem,
     pub(in super::super) on_crash: OnCrash,
-    /// When random faults end, and when the final check begins, if there is one.
+    pub(in super::super) duration: Span,
+    /// When random faults end, when all faults have ended, and when the final check begins, if there is one.
     pub(in super::super) until: Span,
+    pub(in super::super) calm_at: Span,
     pub(in super::super) finally_at: Option<Span>,
     pub(in super::super) has_endless_fault: bool,
+    /// Whether the file lists its operations, so that no others may be drawn.
+    pub(in super::super) has_operations: bool,
     /// Whether a fault waits for a line of a log.
     pub(in super::super) awaits_logs: bool,
     /// The properties that the file expects to break.
@@ -60,6 +67,8 @@ pub(in super::super) struct Session {
     steps: AtomicUsize,
     folders: Mutex<OrderedMap<NodeId, Folder>>,
     stopped: OnceLock<Stop>,
+    /// When TCP will have resent all that the faults have held up, in nanoseconds.
+    resent_at: AtomicU64,
     /// See [`setup::longest`].
     setups_took: OnceLock<u64>,
 }
@@ -74,6 +83,7 @@ impl Session {
             steps: Default::default(),
             folders: Default::default(),
             stopped: Default::default(),
+            resent_at: Default::default(),
             setups_took: Default::default(),
         }
     }
@@ -88,6 +98,46 @@ impl Session {
         let mut times = lock(&self.tape.times);
         let known = times.len();
         times.resize(self.steps().max(known), now);
+    }
+
+    /// How long a server has to get ready. Tapes before version 3 were recorded under a shorter default.
+    pub(in super::super) fn ready_within(&self) -> Span {
+        let time = self.plan.config.ready_within;
+        if self.tape.version() < 3 && time == Config::default().ready_within { Span::from_secs(10) } else { time }
+    }
+
+    /// A connection has repeated a segment in vain, and will try again at `next`. After the faults, that attempt gets through.
+    pub(super) fn note_backoff(&self, now: u64, next: u64) {
+        if now <= self.plan.calm_at.as_nanos() && next > self.plan.calm_at.as_nanos() && self.tape.version() >= 3 {
+            self.resent_at.fetch_max(next, Ordering::Relaxed);
+        }
+    }
+
+    /// How much longer a check at rest must wait, if the servers get `settle` from the moment when TCP has caught up.
+    pub(in super::super) fn wait_for_tcp(&self, now: u64, settle: Span) -> Option<Span> {
+        let resent_at = Some(self.resent_at.load(Ordering::Relaxed)).filter(|at| *at > 0)?;
+        (resent_at + settle.as_nanos()).checked_sub(now).filter(|wait| *wait > 0).map(Span::from_nanos)
+    }
+
+    /// What an `awaited` node lacks, if the run goes on for one. That depends on the tape so far, and a replay has more of it than the
+    /// recording had. So the answer is put on the tape too.
+    pub(in super::super) fn goes_on(
+        &self,
+        now: Time,
+        awaited: &dyn Fn() -> Option<(NodeId, &'static str)>,
+    ) -> Option<String> {
+        if self.is_recording {
+            let (node, lack) = awaited()?;
+            let clocks = Clocks { steady: now.as_nanos(), wall: now.as_nanos() };
+            let mut entry = Entry::new(node, clocks, None, Vec::new());
+            Arc::make_mut(&mut entry.step).notes.push(format!("{GOES_ON}{lack}"));
+            self.tape.record(entry);
+        }
+        let next = self.tape.entries(self.steps()..self.steps() + 1);
+        let lack = next.first()?.step.notes.first()?.strip_prefix(GOES_ON)?;
+        self.steps.fetch_add(1, Ordering::Relaxed);
+        self.stamp(now);
+        Some(lack.into())
     }
 
     /// A machine has lost its power. Until now its kernel could write changes back.

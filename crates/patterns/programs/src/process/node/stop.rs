@@ -34,7 +34,7 @@ pub struct Stop {
     pub log: Vec<String>,
 }
 
-const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must stay in the foreground, and one that refuses to run as root needs a `user`";
+pub(in super::super) const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must stay in the foreground, a job needs `once = true`, one that is meant to exit and restart needs `may_exit = true`, and one that refuses to run as root needs a `user`";
 
 impl Stop {
     fn new(cause: Cause, message: String, help: &'static str) -> Self {

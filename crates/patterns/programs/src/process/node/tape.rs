@@ -247,10 +247,14 @@ impl Tape {
 
     /// The remarks, which cannot change what the verdict means.
     pub(in super::super) fn warnings(&self) -> Vec<String> {
+        self.notices(|step| step.warnings.iter().filter(|it| !it.is_doubt()).map(Notice::text).collect())
+    }
+
+    /// The faults of processes that have found nothing to strike.
+    pub(in super::super) fn missed_faults(&self) -> Vec<String> {
         self.notices(|step| {
             let is_miss = |note: &&str| note.starts_with(damage::NO_FILE) || [NO_CONNECTION, NO_PROCESS].contains(note);
-            let misses = step.notes.iter().map(String::as_str).filter(is_miss);
-            step.warnings.iter().filter(|it| !it.is_doubt()).map(Notice::text).chain(misses).collect()
+            step.notes.iter().map(String::as_str).filter(is_miss).collect()
         })
     }
 

@@ -5,8 +5,8 @@ use super::super::settings::Load;
 use super::super::workload::{Answer, Audience, Client, Event, Kind};
 use super::recovery::{self, Served};
 use super::wording::{self, STRICTER};
-use super::{Failed, evidence, measures, origins, seat};
-use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
+use super::{Failed, evidence, measures, origins, seat, untested};
+use faultlab_check::{Doubt, Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
@@ -182,23 +182,23 @@ impl Answers {
             return findings.violated(&claim, finding + self.audience().aside(STRICTER));
         }
         let mut headline = judgement.headline;
-        let mut untested = Vec::new();
         if judgement.verdict == Verdict::Unknown {
             findings.unknown(claim.name, &headline);
         } else {
-            untested = evidence::untested(self.kind, history, world);
+            untested(Doubt::FaultsUntested, evidence::untested_partitions(self.kind, history, world), world, findings);
+            untested(Doubt::WorkloadUntested, evidence::untested_servers(self.kind, world), world, findings);
             let lacks = [
-                self.served.lack(self.kind, world),
-                recovery::outage(history, world),
-                evidence::in_answers(self.kind, history, self.directory),
+                (Doubt::FaultsUntested, self.served.lack(self.kind, world)),
+                (Doubt::WorkloadUntested, recovery::outage(history, world)),
+                (Doubt::WorkloadUntested, evidence::in_answers(self.kind, history, self.directory)),
             ];
-            for lack in lacks.into_iter().flatten() {
+            for (doubt, lack) in lacks.into_iter().filter_map(|(doubt, lack)| Some((doubt, lack?))) {
                 if lack.is_decisive {
                     let text = lack.text + self.audience().aside(" (Maelstrom does not check this)");
                     findings.unknown(claim.name, &text);
                     headline = format!("{text} · {headline}");
                 } else {
-                    untested.push(lack.text);
+                    untested(doubt, [lack.text], world, findings);
                 }
             }
         }
@@ -207,9 +207,6 @@ impl Answers {
             findings.unknown(FIT.name, &headline);
         }
         findings.remark(Remark::new("History", headline));
-        if !untested.is_empty() {
-            findings.remark(Remark::new("Warning", untested.join(" · ")));
-        }
     }
 }
 

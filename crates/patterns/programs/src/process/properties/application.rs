@@ -3,14 +3,14 @@
 use super::super::application::Test;
 use super::super::machines::Job;
 use super::super::message::{Msg, excerpt};
-use super::super::node::{Phase, Remote, Session, Tape, finding};
+use super::super::node::{Phase, Remote, Session, finding};
 use super::evidence::{never_succeeded, one_sided};
 use super::operations::history;
 use super::requests::Requests;
-use super::statements::Statements;
-use super::{logs, runners, seat};
-use faultlab_check::{Findings, Monitor, Property, Remark, Verdict};
-use faultlab_core::engine::{NodeId, Span, Time};
+use super::statements::{self, Statements};
+use super::{runners, seat, untested};
+use faultlab_check::{Doubt, Findings, Monitor, Property, Remark, Verdict};
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
 use faultlab_history::history::Datum;
 use faultlab_history::judgement::{self, Assessment, NotJudged};
@@ -40,7 +40,6 @@ pub(in super::super) struct Application {
     statements: Statements,
     /// When the last instance of the test has ended by itself.
     finished: Option<Time>,
-    has_lost_test: bool,
 }
 
 const SPARE: &str = "if random faults left it no time, let them begin later with `from` in [config.test]";
@@ -53,7 +52,7 @@ impl Application {
     pub(in super::super) const PROPERTIES: [Property; 3] = [SUCCEEDS, FINAL, FITS];
 
     pub(in super::super) fn new(test: &Test) -> Self {
-        Self { test: test.clone(), statements: Statements::default(), finished: None, has_lost_test: false }
+        Self { test: test.clone(), statements: Statements::default(), finished: None }
     }
 
     /// Why the test proves nothing, if so.
@@ -62,7 +61,8 @@ impl Application {
         let log = session.tape.last_lines(first, session.steps());
         let last = finding(&log).map(|lines| format!(" (its log: {lines})")).unwrap_or_default();
         let has_finished = self.finished.is_some() && !log.is_empty();
-        let has_check = self.test.finally.is_some() || self.test.model.is_some() || self.statements.has_checked();
+        let has_check =
+            self.test.finally.is_some() || self.test.model.is_some() || self.statements.checked_at.is_some();
         if let Some((node, _)) = remotes(world, Job::Test).find(|(_, test)| test.life.is_overdue) {
             return Some(format!(
                 "{} did not end upon SIGTERM and was killed, so its last checks may be missing; let it end sooner, or raise `settle` in [config.test]",
@@ -83,29 +83,47 @@ impl Application {
             };
             return Some(format!("no request of the test succeeded{last}; {cure}"));
         }
-        let still_runs = self.test.finally.is_none() && self.finished.is_none();
-        if let Some(failed) = still_runs.then(|| requests.in_vain(world, session, None)).flatten() {
+        let in_vain = || requests.in_vain(world, session, self.finished);
+        if let Some(failed) = self.test.finally.is_none().then(in_vain).flatten() {
             return Some(format!(
-                "the test still tried in vain when the faults were over: its {failed} failed{last}; see in story.txt whether a service is stuck, give the test's requests a timeout, or run longer"
+                "the test still tried in vain when the faults were over: its {failed} failed{last}; see in story.txt whether a service is stuck, or give the test's requests a timeout"
             ));
         }
+        // What a file is there to show does not depend on how its test ends.
+        let has_no_status = |test: &Remote| test.life.phase == Phase::Running || test.life.was_cut_short;
+        let cut_off = remotes(world, Job::Test).find(|(node, test)| has_no_status(test) && !is_endless(session, *node));
+        if let Some((node, _)) = cut_off.filter(|_| session.plan.violates.is_empty()) {
+            return Some(format!(
+                "{} was cut off, so what it checks at its end is lost; let it end by itself or upon SIGTERM, or set `load_only = true` in [config.test] if it checks nothing there",
+                world.name(node)
+            ));
+        }
+        if let Some(silence) = silence(world, session, requests).filter(|_| session.plan.violates.is_empty()) {
+            return Some(silence);
+        }
         (!has_check && !has_finished).then(|| {
-            let (why, cure) = match self.finished {
-                Some(_) => ("printed nothing", ""),
-                None => ("was still running at the end", "run longer, "),
-            };
+            let why = if self.finished.is_some() { "printed nothing" } else { "was still running at the end" };
             format!(
-                "the test {why}{last}, so nothing was checked; {cure}print `faultlab: always NAME true|false DETAIL`, or add `finally`"
+                "the test {why}{last}, so nothing was checked; print `faultlab: always NAME true|false DETAIL`, or add `finally`"
             )
         })
     }
 
-    fn judge_history(&self, tape: &Tape, model: &str, findings: &mut Findings) {
+    /// Faults that come after the test show nothing, unless `finally` or a service checks what they have left.
+    fn early_end(&self, world: &World<Msg>) -> Option<String> {
+        let is_before_faults = |time: &Time| world.faults().iter().all(|fault| *time < fault.at);
+        let end =
+            self.finished.filter(is_before_faults).filter(|_| self.statements.checked_at.iter().all(is_before_faults));
+        let end = words::short(end.filter(|_| self.test.finally.is_none())?.since(Time::ZERO));
+        Some(format!("the test ended after {end}, before the first fault; let it go on for longer"))
+    }
+
+    fn judge_history(&self, world: &World<Msg>, model: &str, findings: &mut Findings) {
         let mut request = self.test.level.as_ref().and_then(|level| self.test.request(level)).unwrap_or_default();
         if let Some(initial) = self.test.initial {
             request = request.initial(Datum::Int(initial));
         }
-        let text = history(tape, model);
+        let text = history(&seat(world).session().tape, model);
         if text.lines().count() == 1 {
             let form = r#"{"type":"invoke","f":"write","value":1} and then {"type":"ok"}"#;
             return findings.unknown(FITS.name, format!("the test printed no operation; print lines such as {form}"));
@@ -129,17 +147,27 @@ impl Application {
             return findings
                 .unknown(FITS.name, format!("no `{function}` of the test succeeded, so its history shows little"));
         }
-        if let Some(verb) = history.as_ref().and_then(one_sided) {
-            let warning =
-                format!("the test only {verb}, so its history cannot show a lost write; let it read and write");
-            findings.remark(Remark::warning(&[warning]));
-        }
+        let advice =
+            |verb| format!("the test only {verb}, so its history cannot show a lost write; let it read and write");
+        untested(Doubt::WorkloadUntested, history.as_ref().and_then(one_sided).map(advice), world, findings);
         match judged.judgement.verdict {
             Verdict::Fail => findings.violated(&FITS, headline),
             Verdict::Pass => findings.remark(Remark::new("History", headline)),
             Verdict::Unknown => findings.unknown(FITS.name, headline),
         }
     }
+}
+
+/// Whether an instance of the test keeps no result for its end, so that it needs no exit status. A loop that states each check at once
+/// is such a test. A test runner is not, whatever its tests state.
+pub(super) fn is_endless(session: &Session, node: NodeId) -> bool {
+    let Some(test) = &session.plan.config.test else { return false };
+    let command = &session.plan.machines.get(node).command;
+    test.load_only
+        || session.tape.read_log(node, session.steps(), |log| {
+            let has_stated = test.model.is_some() || log.iter().any(|line| statements::is_check(line));
+            has_stated && !runners::is_runner(command, log)
+        })
 }
 
 /// Why a node waits for this service in vain, and what helps. The `cure` is for one that only needs more time.
@@ -178,12 +206,6 @@ impl Monitor<Msg> for Application {
                 let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };
                 findings.violated(claim, format!("{} failed ({how}): {lines}", world.info(*node).name));
             }
-            let was_struck = remote.life.exits.is_empty() && world.now().since(Time::ZERO) < session.plan.until;
-            if was_struck && !std::mem::replace(&mut self.has_lost_test, true) {
-                let name = &world.info(*node).name;
-                findings
-                    .remark(Remark::warning(&[format!("a fault has ended {name}, and a test does not start again")]));
-            }
             if remotes(world, Job::Test).all(|(_, test)| !test.life.exits.is_empty()) {
                 self.finished.get_or_insert(world.now());
             }
@@ -200,28 +222,12 @@ impl Monitor<Msg> for Application {
         findings.remark(requests.remark());
         if let Some(doubt) = self.doubt(world, session, &requests) {
             findings.unknown(SUCCEEDS.name, doubt);
-        } else if let Some(failed) = requests.never_worked(session) {
-            findings.remark(Remark::warning(&[format!(
-                "all of the test's {failed} failed, so the run shows little about them"
-            )]));
-        } else if let Some(at) = self.finished.filter(|_| self.test.finally.is_none())
-            && let Some(failed) = requests.in_vain(world, session, Some(at))
-        {
-            // It may have expected these errors, since it has ended without a complaint.
-            findings.remark(Remark::warning(&[format!(
-                "the test's {failed} still failed when it ended, although the faults were over; see in story.txt whether a service is stuck"
-            )]));
-        } else if let Some(silence) = silence(world, session, &requests) {
-            findings.remark(Remark::warning(&[silence]));
         }
-        logs::judge_successes(world, session, self.test.load_only, findings);
-        if !self.test.load_only {
-            let has_stated = self.test.model.is_some()
-                || remotes(world, Job::Test).any(|(node, _)| self.statements.has_checked_on(node));
-            logs::judge_unfinished(world, session, has_stated, findings);
-        }
+        let never_worked = requests.never_worked(session).map(|failed| format!("all of the test's {failed} failed"));
+        untested(Doubt::WorkloadUntested, never_worked, world, findings);
+        untested(Doubt::FaultsUntested, self.early_end(world), world, findings);
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
-            let cure = "run longer, or choose an earlier `until` in [config.test]";
+            let cure = "see in story.txt what it waits for, or run longer";
             let why = match check.life.after.first() {
                 Some(awaited) => format!("`finally` never began, because {}", why_unready(world, *awaited, cure)),
                 None if check.life.phase == Phase::Waiting => {
@@ -238,10 +244,10 @@ impl Monitor<Msg> for Application {
             );
         }
         match &self.test.model {
-            Some(model) => self.judge_history(&session.tape, model, findings),
+            Some(model) => self.judge_history(world, model, findings),
             None if history(&session.tape, "").contains(r#""type":"invoke""#) => {
-                let warning = "the test prints operations, and nothing judges them; name a `model` in [config.test]";
-                findings.remark(Remark::warning(&[warning.into()]));
+                let why = "the test prints operations, and nothing judges them; name a `model` in [config.test]";
+                findings.unknown(SUCCEEDS.name, why);
             }
             None => {}
         }
@@ -249,13 +255,6 @@ impl Monitor<Msg> for Application {
         if failed.any(|(node, _)| has_got_sigterm(session, node)) {
             let text = "it failed after SIGTERM; if that is only its way to stop, let it end by itself before `until`";
             findings.remark(Remark::new("Test", text));
-        }
-        let early = self.finished.filter(|at| at.since(Time::ZERO).times(2) < session.plan.until);
-        if let Some(at) = early.map(|at| at.since(Time::ZERO)) {
-            let [at, until] = [at, session.plan.until].map(|time: Span| words::short(time));
-            findings.remark(Remark::warning(&[format!(
-                "the test ended after {at}, and random faults come until {until}; let it go on for longer, or set `until` in [config.test]"
-            )]));
         }
     }
 }

@@ -17,7 +17,7 @@ pub(super) const ENOUGH_CHANCES: u64 = 10;
 /// Something that a run did not show.
 pub(super) struct Lack {
     pub(super) text: String,
-    /// Whether the verdict is unknown. Otherwise it is a warning.
+    /// Whether the verdict is unknown. Otherwise it is chance, and another seed of a sweep may show it.
     pub(super) is_decisive: bool,
 }
 
@@ -168,35 +168,35 @@ pub(super) fn asked_servers(world: &World<Msg>) -> OrderedSet<NodeId> {
     world.ids().filter_map(|node| Some(world.actor::<Client>(node)?.server)).collect()
 }
 
-/// The servers and faults that the clients did not test.
-pub(super) fn untested(kind: Kind, history: &History, world: &World<Msg>) -> Vec<String> {
-    let mut warnings = Vec::new();
-    let asked = asked_servers(world);
+/// Why the partitions of a run have shown nothing.
+pub(super) fn untested_partitions(kind: Kind, history: &History, world: &World<Msg>) -> Option<String> {
     let meets = |fault: &Fault, operation: &Operation| {
         let has_begun = operation.ended().is_none_or(|end| end.time >= fault.at);
         has_begun && fault.lasts.is_none_or(|lasts| operation.invoked.time < fault.at + lasts)
     };
     let is_partition = |fault: &&Fault| matches!(fault.action, Action::Partition(_) | Action::Ring(_));
     let partitions: Vec<&Fault> = world.faults().iter().filter(is_partition).collect();
-    let is_set = matches!(kind, Kind::Broadcast | Kind::GSet);
-    if !partitions.is_empty() {
-        if !partitions.iter().any(|fault| history.operations.iter().any(|operation| meets(fault, operation))) {
-            warnings.push("no request was made during a partition; run longer, or with a higher rate".into());
-        } else if is_set && world.stats().kinds().values().all(|counts| counts.cut == 0) {
-            warnings.push("no partition dropped a message, so retries were not tested".into());
-        }
+    partitions.first()?;
+    if !partitions.iter().any(|fault| history.operations.iter().any(|operation| meets(fault, operation))) {
+        return Some("no request was made during a partition; run longer, or with a higher rate".into());
     }
+    let has_cut = world.stats().kinds().values().any(|counts| counts.cut > 0);
+    (matches!(kind, Kind::Broadcast | Kind::GSet) && !has_cut)
+        .then(|| "no partition dropped a message, so retries were not tested".into())
+}
+
+/// Why the clients have not tested that the servers share their data.
+pub(super) fn untested_servers(kind: Kind, world: &World<Msg>) -> Option<String> {
+    let asked = asked_servers(world).len();
+    let first_unasked = NodeId(asked as u32);
     if matches!(kind, Kind::Echo | Kind::UniqueIds) {
-        return warnings;
+        return None;
     }
-    let first_unasked = NodeId(asked.len() as u32);
     if world.actor::<super::Remote>(first_unasked).is_some_and(super::Remote::answers_clients) {
-        warnings.push(format!("no client asks {}, so its answers were not tested", world.info(first_unasked).name));
+        return Some(format!("no client asks {}, so its answers were not tested", world.name(first_unasked)));
     }
-    if asked.len() > 1 && world.stats().note(SERVER_MESSAGES.name) == 0 {
-        warnings.push("the servers sent each other no message, so replication was not tested".into());
-    }
-    warnings
+    (asked > 1 && world.stats().note(SERVER_MESSAGES.name) == 0)
+        .then(|| "the servers sent each other no message, so replication was not tested".into())
 }
 
 /// A kind of request that never took effect.

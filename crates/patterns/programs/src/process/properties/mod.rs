@@ -3,15 +3,15 @@
 //!
 //! `answers` judges a workload with the help of `origins`, `evidence`, `recovery` and `wording`. `measures` says what it cost, and `witness`
 //! when it failed. `application` judges the test of an application, with its `requests`, the `operations` that it prints, and the reports of
-//! `runners`. `logs` has the rules for a test whose exit status does not tell all.
+//! `runners`. `overtime` lets a run go on until all that can be judged.
 
 mod answers;
 mod application;
 mod evidence;
-mod logs;
 mod measures;
 mod operations;
 mod origins;
+mod overtime;
 mod races;
 mod recovery;
 mod requests;
@@ -25,9 +25,9 @@ mod wording;
 
 pub(super) use answers::Answers;
 pub(super) use application::{Application, remotes};
-pub(super) use logs::REPORTED;
 pub(super) use measures::MEASURES;
 pub(super) use operations::history;
+pub(super) use overtime::overtime;
 pub(super) use recovery::runs;
 pub(super) use runners::exceptions;
 pub(super) use statements::{STATED, is_statement};
@@ -36,11 +36,11 @@ pub(super) use witness::Failed;
 use super::application::Test;
 use super::machines::Job;
 use super::message::{Directory, Msg};
-use super::node::{Cause, Remote, Seat, Session, Stop};
+use super::node::{Cause, Remote, Seat, Session, Stop, finding};
 use super::settings::{Config, Load, Timing};
 use super::store;
 use super::workload::Client;
-use faultlab_check::{Findings, Monitor, Property, Remark};
+use faultlab_check::{Doubt, Findings, Monitor, Property, Remark};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use statements::Statements;
@@ -54,7 +54,7 @@ pub(super) const RUNNING: Property = Property::always(
 
 /// The same for an application.
 const SERVING: Property =
-    Property { claim: "Every service gets ready, also after a fault, and does not keep ending", ..RUNNING };
+    Property { claim: "Every service gets ready, also after a fault, and does not end by itself", ..RUNNING };
 
 const WELL_FORMED: Property = Property::always(
     "messages-are-well-formed",
@@ -62,7 +62,8 @@ const WELL_FORMED: Property = Property::always(
     "Standard output is the network. Logs that go there, or threads that write at once, corrupt it.",
 );
 
-const NO_RACES: Property = Property::at_end(
+/// Only a run with a report has it. Without one, nothing shows that a program has a detector at all.
+pub(super) const NO_RACES: Property = Property::at_end(
     "no-race-reports",
     "No race detector reports a data race in a node's log",
     "Only one thread runs at a time here, so a race does no harm until the program runs elsewhere. Build with `go build -race` to look for one.",
@@ -71,11 +72,9 @@ const NO_RACES: Property = Property::at_end(
 /// A service is in a loop if it has failed so often without a fault, the last time so shortly before the end.
 const LOOP: (usize, Span) = (3, Span::from_millis(2_500));
 
-/// A service that has been starting for less when the run ends was only cut off.
-const USUAL_START: Span = Span::from_millis(500);
-
 pub(super) fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
-    let conduct = Box::new(Conduct { traffic: Traffic::default(), is_application: config.is_application() });
+    let conduct =
+        Box::new(Conduct { traffic: Traffic::default(), is_application: config.is_application(), has_crashed: false });
     match &config.test {
         Some(Test { store: Some(stage), .. }) => vec![conduct, Box::new(store::Checker::new(*stage))],
         Some(test) => vec![conduct, Box::new(Application::new(test))],
@@ -96,7 +95,7 @@ fn is_built_in(name: &str) -> bool {
         faultlab_check::PROGRESS.name,
         faultlab_check::SETTLING.name,
     ];
-    all.map(|property| property.name).chain(others).any(|known| known == name)
+    all.chain(Doubt::ALL.map(Doubt::property)).map(|property| property.name).chain(others).any(|known| known == name)
 }
 
 /// The seat of a server, which leads to the session of them all.
@@ -107,6 +106,7 @@ pub(super) fn seat(world: &World<Msg>) -> &Seat {
 struct Conduct {
     traffic: Traffic,
     is_application: bool,
+    has_crashed: bool,
 }
 
 fn programs(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
@@ -124,13 +124,23 @@ fn starting_since(world: &World<Msg>, service: &Remote) -> Option<Time> {
 
 /// Stops the run if a service takes too long to get ready.
 fn watch_starts(world: &World<Msg>, session: &Session) {
-    let timeout = session.plan.config.ready_within;
+    let timeout = session.ready_within();
     for (node, service) in services(world) {
         let is_late = starting_since(world, service).is_some_and(|since| since + timeout <= world.now());
         if let Some(stop) = service.unready(Some(timeout)).filter(|_| is_late) {
             session.stop(node, stop);
         }
     }
+}
+
+/// The first service that has ended although no fault gave it a reason, and its file does not allow that. A job may fail and try
+/// again, but not die of a signal. A store has rules of its own, which name the mistake.
+fn crash<'w>(world: &'w World<Msg>, session: &Session) -> Option<(NodeId, &'w str)> {
+    let judged = services(world).filter(|(node, _)| !session.plan.machines.get(*node).may_exit);
+    judged.filter(|_| session.plan.config.store().is_none()).find_map(|(node, service)| {
+        let how = &service.life.exits.last()?.how;
+        (service.job == Job::Service || how.starts_with("signal")).then_some((node, how.as_str()))
+    })
 }
 
 /// Stops the run, which is over, for a program that has never got ready or keeps ending.
@@ -156,7 +166,7 @@ fn watch_ends(world: &World<Msg>, session: &Session) {
 
 impl Monitor<Msg> for Conduct {
     fn claims(&self) -> Vec<Property> {
-        if self.is_application { vec![SERVING, NO_RACES] } else { vec![RUNNING, WELL_FORMED, NO_RACES] }
+        if self.is_application { vec![SERVING] } else { vec![RUNNING, WELL_FORMED] }
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
@@ -170,6 +180,18 @@ impl Monitor<Msg> for Conduct {
             .for_each(|node| session.power_off(*node, world.now()));
         if self.is_application && session.stopped().is_none() {
             watch_starts(world, session);
+            // The run goes on, since the test may find more.
+            if let Some((node, how)) = crash(world, session).filter(|_| !self.has_crashed) {
+                self.has_crashed = true;
+                let why = finding(&session.tape.last_words(node, session.steps()));
+                let why = why.unwrap_or_else(|| "it gave no reason".into());
+                let text = format!("{} ended by itself ({how}): {why}", world.name(node));
+                // It may have ended because it was refused something that Linux allows.
+                match session.tape.doubts().is_empty() {
+                    true => findings.violated(&RUNNING, text),
+                    false => findings.unknown(RUNNING.name, text),
+                }
+            }
         }
         let Some(Stop { cause, message, .. }) = session.stopped() else { return };
         match cause {
@@ -187,43 +209,48 @@ impl Monitor<Msg> for Conduct {
         if let Some(stop) = session.stopped() {
             findings.remark(Remark::new("Stopped", &stop.message));
         }
-        if let Some(race) = races::first(&session.tape) {
-            findings.violated(&NO_RACES, race);
+        let race = races::first(&session.tape);
+        if race.is_some() || session.plan.violates.iter().any(|name| name == NO_RACES.name) {
+            findings.declare(NO_RACES);
         }
-        let mut warnings = session.tape.warnings();
-        warnings
-            .extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
-        warnings.extend(unused::warnings(session));
-        warnings.extend(world.ids().find_map(|node| stray(world, node)));
+        race.into_iter().for_each(|race| findings.violated(&NO_RACES, race));
+        findings.doubt(Doubt::Unfaithful, session.tape.doubts());
         if session.stopped().is_none() {
-            warnings.extend(services(world).filter_map(|(node, service)| restarts(world, node, service)));
-            let servers = programs(world).filter(|(_, remote)| remote.job.is_service() || remote.job == Job::Server);
-            warnings.extend(servers.filter_map(|(node, server)| still_starts(world, node, server)));
+            untested(Doubt::WorkloadUntested, unused::settings(session), world, findings);
+            untested(Doubt::FaultsUntested, session.tape.missed_faults(), world, findings);
+            for why in programs(world).filter_map(|(node, server)| still_starts(world, node, server)) {
+                findings.unknown(RUNNING.name, why);
+            }
         }
-        if !warnings.is_empty() {
-            findings.remark(Remark::warning(&warnings));
+        let mut notes = session.tape.warnings();
+        notes.extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
+        notes.extend(world.ids().find_map(|node| stray(world, node)));
+        notes.extend(services(world).filter(|_| !self.has_crashed).filter_map(|(node, it)| restarts(world, node, it)));
+        if !notes.is_empty() {
+            findings.remark(Remark::warning(&notes));
         }
     }
 }
 
-/// The run may end before `ready_within` has passed, and then `nodes-keep-running` cannot tell a slow service from a stuck one.
-fn still_starts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
-    let lack = service.unready(None)?.message;
-    let since = starting_since(world, service)?;
-    let cure = "run longer, or lower `ready_within` in [config]";
-    (since + USUAL_START <= world.now())
-        .then(|| format!("{} was not ready again, and may be stuck: it {lack}; {cure}", world.info(node).name))
+/// Reports what the run has not tested. That does not matter to a file which is there to show a violation.
+fn untested(doubt: Doubt, gaps: impl IntoIterator<Item = String>, world: &World<Msg>, findings: &mut Findings) {
+    // In a sweep, a seed without faults must not count as one that has tested them.
+    let applies = doubt != Doubt::FaultsUntested || !world.faults().is_empty();
+    if applies && seat(world).session().plan.violates.is_empty() {
+        findings.doubt(doubt, gaps);
+    }
 }
 
-/// A service may end and be started again, but its author should know.
+/// A server that was held up gets its time again, so it may still be starting when the overtime is used up.
+fn still_starts(world: &World<Msg>, node: NodeId, server: &Remote) -> Option<String> {
+    starting_since(world, server).filter(|_| server.job.listens())?;
+    Some(format!("{} was not ready again: it {}; run longer", world.name(node), server.unready(None)?.message))
+}
+
+/// An end that the file allows.
 fn restarts(world: &World<Msg>, node: NodeId, service: &Remote) -> Option<String> {
     let how = &service.life.exits.last()?.how;
-    let hint = if service.job == Job::Service && service.life.failures().next().is_none() {
-        "; a job needs once = true"
-    } else {
-        ""
-    };
-    Some(format!("{} ended by itself ({how}) and was started again{hint}", world.info(node).name))
+    Some(format!("{} ended by itself ({how}) and was started again", world.name(node)))
 }
 
 /// Maelstrom ignores such answers, so they are no violation.

@@ -27,7 +27,7 @@ impl Served {
     }
 
     /// The servers that no client has seen since their restart. If these are all of them, they may have lost everything unnoticed.
-    /// That is only a warning if each of them has shown that it survives an earlier restart.
+    /// That is not decisive if each of them has shown that it survives an earlier restart.
     pub(super) fn lack(&self, kind: Kind, world: &World<Msg>) -> Option<Lack> {
         let asked = asked_servers(world);
         let untested: Vec<_> = asked.iter().filter(|server| self.is_untested(world, **server)).collect();

@@ -9,14 +9,18 @@
 //! The last is what the SDKs of Antithesis write to the file in `ANTITHESIS_SDK_LOCAL_OUTPUT`, which is a part of the log.
 
 use super::super::message::{Msg, excerpt};
+use super::super::node::STARTS_AGAIN;
 use super::{seat, source_code};
-use faultlab_check::{Findings, Kind, Monitor, Property, Remark, intern};
-use faultlab_core::engine::NodeId;
+use anstream::adapter::strip_str;
+use faultlab_check::{Doubt, Findings, Kind, Monitor, Property, intern};
 use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_scenario::nearest;
 use serde::Deserialize;
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use tether::Step;
 
 /// Why each of these properties matters. It also tells them from the pattern's own.
 pub(in super::super) const STATED: &str = "A program of the scenario has stated it.";
@@ -24,8 +28,9 @@ pub(in super::super) const STATED: &str = "A program of the scenario has stated 
 const ALWAYS: &str = "A program checks this, and never finds it false";
 const SOMETIMES: &str = "It happens at least once";
 
-/// Its case and the spaces behind it do not matter.
-const MARK: &str = "faultlab:";
+/// Its case does not matter, nor do the spaces and the kind of colon behind it.
+const MARK: &str = "faultlab";
+const KINDS: [&str; 2] = ["always", "sometimes"];
 const ANTITHESIS: &str = "{\"antithesis_";
 
 /// A program that puts an id into each name would state a new property with each line.
@@ -37,6 +42,12 @@ pub(super) const READABLE: Property = Property::always(
     "Every line that states a property can be read",
     "A check that is passed over would look like one that holds.",
 );
+
+/// What to do about a line that looks like a statement and cannot be taken as one.
+type Unreadable = &'static str;
+
+const MALFORMED: Unreadable = "write `faultlab: always NAME true|false DETAIL`, with a name of one word";
+const QUOTED: Unreadable = "that may be a violation, or source code which a traceback quotes; print a statement on a line of its own, and build it from a variable";
 
 /// What a line says about a property.
 #[derive(Debug, PartialEq, Eq)]
@@ -53,63 +64,70 @@ struct Statement {
 pub(in super::super) fn is_statement(line: &str) -> bool {
     let is_quiet =
         |found| matches!(found, Ok(Statement { kind: Kind::Sometimes, .. } | Statement { holds: Some(true), .. }));
-    line.starts_with(ANTITHESIS) || statements(line).next().is_some() && statements(line).all(is_quiet)
+    let found = statements(line);
+    line.starts_with(ANTITHESIS) || !found.is_empty() && found.into_iter().all(is_quiet)
+}
+
+/// Whether a line checks something that must always hold.
+pub(super) fn is_check(line: &str) -> bool {
+    statements(line).iter().flatten().any(Statement::is_check)
+}
+
+impl Statement {
+    fn is_check(&self) -> bool {
+        self.kind == Kind::Always && self.holds.is_some()
+    }
 }
 
 /// A line has several statements if one lacks its newline, or if threads write at the same time.
-fn statements(line: &str) -> impl Iterator<Item = Result<Statement, ()>> {
-    let is_from_sdk = line.starts_with(ANTITHESIS);
-    let is_printed = move |start: &usize| !is_from_sdk && !source_code::precedes(&line[..*start]);
-    let marked = marks(line).filter(is_printed).map(|start| {
-        // A structured logger has put it in quotes, and its other fields follow.
-        let is_end = |(index, _): &(usize, &str)| *index > start && !line[..*index].ends_with('\\');
-        let end = line.match_indices('"').find(is_end).filter(|_| line[..start].ends_with('"'));
-        &line[start..end.map_or(line.len(), |(index, _)| index)]
-    });
-    marked.chain(is_from_sdk.then_some(line)).filter_map(parse)
-}
-
-/// The first part of a line that would be a violation if it were not taken for source code.
-fn quoted_violation(line: &str) -> Option<&str> {
-    let mut quoted = marks(line).filter(|start| source_code::precedes(&line[..*start])).map(|start| &line[start..]);
-    quoted.find(|text| matches!(parse(text), Some(Ok(Statement { kind: Kind::Always, holds: Some(false), .. }))))
-}
-
-/// Where the marks in a line begin.
-fn marks(line: &str) -> impl Iterator<Item = usize> {
-    let starts = line.match_indices(':').filter_map(|(colon, _)| (colon + 1).checked_sub(MARK.len()));
-    starts.filter(|start| line.as_bytes()[*start..][..MARK.len()].eq_ignore_ascii_case(MARK.as_bytes()))
-}
-
-/// `None` if the line is no statement, and an error if it only looks like one.
-fn parse(line: &str) -> Option<Result<Statement, ()>> {
+fn statements(line: &str) -> Vec<Result<Statement, Unreadable>> {
     if line.starts_with("{\"antithesis_assert\"") {
-        return Some(antithesis(line).ok_or(()));
+        return vec![antithesis(line).ok_or(MALFORMED)];
     }
-    let mut rest = &line[marks(line).next()? + MARK.len()..];
+    // Most lines have no colours, and need no copy.
+    let plain = line.contains('\x1b').then(|| line.split('\t').map(|it| strip_str(it).to_string()).collect::<Vec<_>>());
+    let plain = plain.map(|parts| parts.join("\t"));
+    let line = plain.as_deref().unwrap_or(line);
+    let read = |start: usize| {
+        let (before, rest) = (&line[..start], &line[start + MARK.len()..]);
+        // A structured logger has put it in quotes, and its other fields follow.
+        let is_end = |(index, _): &(usize, &str)| !rest[..*index].ends_with('\\');
+        let end = rest.match_indices('"').find(is_end).filter(|_| before.ends_with('"'));
+        match parse(&rest[..end.map_or(rest.len(), |(index, _)| index)])? {
+            found if !source_code::precedes(before) => Some(found),
+            Ok(Statement { kind: Kind::Always, holds: Some(false), .. }) => Some(Err(QUOTED)),
+            _ => None,
+        }
+    };
+    let windows = line.as_bytes().windows(MARK.len()).enumerate();
+    let marks = windows.filter(|(_, bytes)| bytes.eq_ignore_ascii_case(MARK.as_bytes()));
+    marks.map(|(start, _)| start).filter(|start| !line[..*start].ends_with('/')).filter_map(read).collect()
+}
+
+/// Reads what follows a mark. `None` if it is not meant as a statement, as the name of a logger is not.
+fn parse(text: &str) -> Option<Result<Statement, Unreadable>> {
+    let mut rest = text.strip_prefix([':', '：', ' '])?.trim_start_matches([':', '：', ' ']);
     let mut word = || {
         let (word, behind) = rest.trim_start().split_once(char::is_whitespace).unwrap_or((rest.trim_start(), ""));
         rest = behind;
-        let word = word.strip_prefix("\x1b[").and_then(|colour| colour.split_once('m')).map_or(word, |(_, word)| word);
-        // A logger may put quotes, braces or the code of a colour behind its message.
-        word.split(['"', '\\', '\x1b']).next().unwrap_or_default().trim_end_matches('\'')
+        // A logger may put quotes or braces behind its message.
+        word.split(['"', '\\']).next().unwrap_or_default().trim_end_matches('\'')
     };
-    let kind = match word().to_lowercase().as_str() {
-        "always" => Kind::Always,
-        "sometimes" => Kind::Sometimes,
-        _ => return None,
-    };
-    let name = word().to_owned();
-    let holds = match word().to_lowercase().trim_end_matches([':', ',', '\'']) {
-        "true" => true,
-        "false" => false,
-        _ if kind == Kind::Sometimes => true,
-        _ => return Some(Err(())),
+    let (verb, name, value) = (word().to_lowercase(), word().to_owned(), word().to_lowercase());
+    let (kind, holds) = match (verb.as_str(), value.trim_end_matches([':', ',', '\''])) {
+        ("always", "true") => (Kind::Always, true),
+        ("always", "false") => (Kind::Always, false),
+        ("sometimes", value) => (Kind::Sometimes, value != "false"),
+        (_, value) => {
+            let has_value = [value, &name.to_lowercase()].iter().any(|word| ["true", "false"].contains(word));
+            let is_misspelt = !text.starts_with(' ') && nearest(&verb, KINDS).is_some();
+            return (has_value || verb == "always" || is_misspelt).then_some(Err(MALFORMED));
+        }
     };
     let claim = if kind == Kind::Always { ALWAYS } else { SOMETIMES };
     let is_name = (1..=LONGEST_NAME).contains(&name.len()) && !name.contains(char::is_control);
     let statement = Statement { name, claim: claim.into(), kind, holds: Some(holds), detail: rest.trim().into() };
-    Some(is_name.then_some(statement).ok_or(()))
+    Some(is_name.then_some(statement).ok_or(MALFORMED))
 }
 
 fn antithesis(line: &str) -> Option<Statement> {
@@ -153,20 +171,23 @@ pub(super) struct Statements {
     read: usize,
     /// Each property, and whether a line has checked it.
     known: BTreeMap<String, (Property, bool)>,
-    /// The nodes that have checked something that must always hold.
-    checkers: BTreeSet<NodeId>,
-    /// The first line that would be a violation if it were not taken for source code.
-    passed_over: Option<String>,
+    /// When a program last checked something that must always hold.
+    pub(super) checked_at: Option<Time>,
+    /// The line that each node has begun and not ended.
+    unfinished: BTreeMap<u32, String>,
 }
 
 impl Statements {
-    /// Whether a program has checked something that must always hold.
-    pub(super) fn has_checked(&self) -> bool {
-        !self.checkers.is_empty()
-    }
-
-    pub(super) fn has_checked_on(&self, node: NodeId) -> bool {
-        self.checkers.contains(&node)
+    fn read_line(&mut self, node: &str, now: Time, line: &str, findings: &mut Findings) {
+        for found in statements(line) {
+            match found {
+                Ok(statement) => {
+                    self.checked_at = self.checked_at.max(statement.is_check().then_some(now));
+                    self.take(node, statement, findings);
+                }
+                Err(cure) => unreadable(format!("{node} printed `{}`; {cure}", excerpt(line)), findings),
+            }
+        }
     }
 
     fn take(&mut self, node: &str, statement: Statement, findings: &mut Findings) {
@@ -218,44 +239,41 @@ impl Monitor<Msg> for Statements {
         let session = seat(world).session();
         for entry in session.tape.entries(std::mem::replace(&mut self.read, session.steps())..session.steps()) {
             let node = &world.info(NodeId(entry.node)).name;
-            for line in &entry.step.log {
-                if let Some(text) = quoted_violation(line) {
-                    self.passed_over.get_or_insert_with(|| format!("{node} printed `{}`", excerpt(text)));
-                }
-                for found in statements(line) {
-                    match found {
-                        Ok(statement) => {
-                            if statement.kind == Kind::Always && statement.holds.is_some() {
-                                self.checkers.insert(NodeId(entry.node));
-                            }
-                            self.take(node, statement, findings);
-                        }
-                        Err(()) => {
-                            let form = "write `faultlab: always NAME true|false DETAIL`, with a name of one word";
-                            unreadable(format!("{node} printed `{}`; {form}", excerpt(line)), findings);
-                        }
-                    }
-                }
+            let Step { log, notes, unfinished_log, .. } = &*entry.step;
+            // A line that its program never ended counts as far as it has come.
+            let has_restarted = notes.iter().any(|note| note.starts_with(STARTS_AGAIN));
+            if has_restarted || !log.is_empty() {
+                let cut = self.unfinished.remove(&entry.node).filter(|_| has_restarted);
+                cut.iter().chain(log).for_each(|line| self.read_line(node, world.now(), line, findings));
+            }
+            if !unfinished_log.is_empty() {
+                self.unfinished.entry(entry.node).or_default().push_str(unfinished_log);
             }
         }
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let session = seat(world).session();
+        for (node, line) in std::mem::take(&mut self.unfinished) {
+            self.read_line(world.name(NodeId(node)), world.now(), &line, findings);
+        }
         let is_new = |name: &&String| !self.known.contains_key(*name) && !super::is_built_in(name);
         for name in session.plan.violates.iter().filter(is_new).map(|name| intern(name)) {
             findings.declare(Property::always(name, ALWAYS, STATED));
             findings.unknown(name, format!("no program has stated `{name}`"));
-        }
-        if let Some(line) = &self.passed_over {
-            findings.remark(Remark::warning(&[format!("{line}, which was taken for source code and states nothing")]));
         }
         let always = self.known.values().filter(|(property, _)| property.kind == Kind::Always);
         for (property, is_checked) in always {
             if let Some(stop) = session.stopped() {
                 findings.unknown(property.name, &stop.message);
             } else if !is_checked {
-                findings.remark(Remark::warning(&[format!("the check `{}` was never reached", property.name)]));
+                super::untested(
+                    Doubt::WorkloadUntested,
+                    [format!("the check `{}` was never reached", property.name)],
+                    world,
+                    findings,
+                );
+                findings.untested(property.name, "no program has reached this check");
             }
         }
     }
@@ -268,7 +286,9 @@ mod tests {
     #[test]
     fn a_statement_is_found_within_what_loggers_add() {
         let read = |line| {
-            parse(line).map(|it| it.map(|it| format!("{} {} {:?} {}", it.kind.word(), it.name, it.holds, it.detail)))
+            statements(line)
+                .pop()
+                .map(|it| it.map(|it| format!("{} {} {:?} {}", it.kind.word(), it.name, it.holds, it.detail)))
         };
         for (line, expected) in [
             ("faultlab: always paid False order 7", "always paid Some(false) order 7"),
@@ -277,6 +297,9 @@ mod tests {
             ("event='faultlab: always paid true' level='info'", "always paid Some(true) level='info'"),
             ("\x1b[31mfaultlab: always paid false\x1b[0m", "always paid Some(false) "),
             ("faultlab: always paid \x1b[33mtrue\x1b[39m", "always paid Some(true) "),
+            ("\x1b[1mfaultlab:\x1b[0m always paid false", "always paid Some(false) "),
+            ("faultlab：always paid false", "always paid Some(false) "),
+            ("faultlab always paid false", "always paid Some(false) "),
             ("Faultlab:ALWAYS\tpaid\tfalse", "always paid Some(false) "),
             ("faultlab: sometimes retried false", "sometimes retried Some(false) "),
             (
@@ -286,7 +309,12 @@ mod tests {
         ] {
             assert_eq!(read(line), Some(Ok(expected.into())));
         }
-        assert_eq!(read("faultlab: always paid once false"), Some(Err(())));
-        assert_eq!(read("faultlab: is a simulator"), None);
+        for wrong in ["always paid once false", "allways paid 0", "never lost true", "paid false", "always: paid"] {
+            assert_eq!(statements(&format!("faultlab: {wrong}")), [Err(MALFORMED)], "{wrong}");
+        }
+        assert_eq!(read("Event(text='faultlab: always paid false')"), Some(Err(QUOTED)));
+        for other in ["faultlab: is a simulator", "INFO:faultlab:started", "in /var/lib/faultlab debug false"] {
+            assert_eq!(read(other), None);
+        }
     }
 }

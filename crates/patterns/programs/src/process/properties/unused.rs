@@ -1,10 +1,10 @@
-//! Settings that have had no effect. Without a warning, a run that passes would seem to have tested them.
+//! Settings that have had no effect. Otherwise a run that passes would seem to have tested them.
 
 use super::super::node::Session;
 use super::super::settings::{Load, Timing};
 use super::super::workload::Kind;
 
-pub(super) fn warnings(session: &Session) -> Vec<String> {
+pub(super) fn settings(session: &Session) -> Vec<String> {
     let of_files = files(session)
         .into_iter()
         .map(|name| format!("no program opened the file `{name}` of [config.files], so its text had no effect"));

@@ -1,6 +1,6 @@
 //! What a scenario of programs adds to the report of a run, and how it tells a failure.
 
-use super::super::node::LOST;
+use super::super::node::{LOST, SERVICE_HAS_ENDED};
 use super::super::properties::{RUNNING, STATED};
 use super::super::services;
 use super::super::settings::FileSystem;
@@ -23,7 +23,7 @@ impl Scenario {
     pub(super) fn complete(&self, mut report: RunReport, options: &RunOptions) -> RunReport {
         report.seed = self.point.unwrap_or(report.seed);
         let mut remarks = report.stats.remarks().to_vec();
-        remarks.extend(self.replaced_arguments(&remarks));
+        remarks.extend(self.replaced_arguments());
         remarks.extend(excuse_rare_events(&mut report));
         if report.verdict != Verdict::Pass {
             remarks.extend(self.misspelt_placeholder());
@@ -79,13 +79,9 @@ impl Scenario {
     }
 
     /// A program that is refused a change of a file beside the scenario may have meant its own folder.
-    fn replaced_arguments(&self, remarks: &[Remark]) -> Option<Remark> {
-        let is_refused = |path: &str| {
-            remarks
-                .iter()
-                .flat_map(Remark::warnings)
-                .any(|warning| warning.contains(&format!("could not change {path}")))
-        };
+    fn replaced_arguments(&self) -> Option<Remark> {
+        let doubts = self.tape.doubts();
+        let is_refused = |path: &str| doubts.iter().any(|doubt| doubt.contains(&format!("could not change {path}")));
         let sentences = self.file.replaced.iter().filter(|(_, path)| is_refused(path)).map(|(word, _)| {
             format!("the argument `{word}` names something beside the scenario, so it became that path; for the node's own folder write /var/lib/faultlab/{word}")
         });
@@ -122,8 +118,8 @@ impl Scenario {
                 node.changes.clear();
             }
         }
-        if let Some(stop) = self.tape.stop().filter(|_| failure.property == RUNNING.name) {
-            facts.push(("Help", stop.help.to_owned()));
+        if failure.property == RUNNING.name {
+            facts.push(("Help", self.tape.stop().map_or(SERVICE_HAS_ENDED, |stop| stop.help).to_owned()));
         }
         if let Some(share) = self.file.config.split_writes.filter(|share| share.as_ppm() > 0) {
             facts.push(("Reads", format!("{share} of the writes to a socket arrive in two pieces, as TCP allows; a program must read on until it has a whole message")));

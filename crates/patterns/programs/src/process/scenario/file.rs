@@ -71,7 +71,12 @@ impl File {
     /// When the final check begins, if there is one.
     pub(super) fn finally_at(&self) -> Option<Span> {
         let test = self.config.test.as_ref().filter(|test| test.finally.is_some())?;
-        Some(self.ends().flatten().fold(self.until(), Span::max) + test.settle(self.duration))
+        Some(self.calm_at() + test.settle(self.duration))
+    }
+
+    /// When all faults are over that have an end.
+    fn calm_at(&self) -> Span {
+        self.ends().flatten().fold(self.until(), Span::max)
     }
 
     pub(super) fn file_system(&self, seed: u64) -> FileSystem {
@@ -108,9 +113,12 @@ impl File {
                 Some("torn") => OnCrash::Torn,
                 _ => OnCrash::Lose,
             },
+            duration: self.duration,
             until: self.until(),
+            calm_at: self.calm_at(),
             finally_at: self.finally_at(),
             has_endless_fault: self.ends().any(|end| end.is_none()) || faults.iter().any(stays_down),
+            has_operations: !self.list("operation").is_empty(),
             awaits_logs: faults.iter().any(|fault| fault.get("upon").is_some_and(|upon| upon.get("log").is_some())),
             violates: violates.unwrap_or_default(),
         }

@@ -1,7 +1,6 @@
 //! Whether two findings are of one kind, so that shrinking does not slip from one bug to another.
 
 use super::super::node::LATER;
-use super::super::properties::REPORTED;
 use std::cmp::Ordering;
 
 /// For two violations of one of the pattern's own properties.
@@ -29,10 +28,9 @@ fn comparisons(numbers: &[f64]) -> Vec<Ordering> {
     signs.chain(numbers.last_chunk().map(|[first, second]| first.total_cmp(second))).collect()
 }
 
-/// The finding that a program has ended or has reported a failure, as which one that is and what it has said.
+/// The finding that a program has ended, as which one that is and what it has said.
 fn split_at_exit(text: &str) -> Option<(&str, &str)> {
-    let exit = text.split_once("): ").filter(|(head, _)| head.contains("(exit status") || head.contains("(signal"));
-    exit.or_else(|| text.split_once(REPORTED))
+    text.split_once("): ").filter(|(head, _)| head.contains("(exit status") || head.contains("(signal"))
 }
 
 /// What two findings of one kind have in common. Ids, times and the names of instances differ from run to run.
@@ -70,10 +68,8 @@ mod tests {
             ("these are lost: 3 4 5", "these are lost: 3", true),
             ("these are lost: 3", "ConnectionRefusedError: refused", false),
         ] {
-            for head in ["finally failed (exit status: 1)", "test reported a failure"] {
-                let [one, other] = [one, other].map(|text| format!("{head}: {text}"));
-                assert_eq!(are_alike(&one, &other), expected, "{one} and {other}");
-            }
+            let [one, other] = [one, other].map(|text| format!("finally failed (exit status: 1): {text}"));
+            assert_eq!(are_alike(&one, &other), expected, "{one} and {other}");
         }
     }
 }

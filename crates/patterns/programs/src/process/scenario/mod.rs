@@ -67,7 +67,8 @@ fn ordinary(file: &File, seed: Option<u64>, tape: &Arc<Tape>) -> Result<Box<dyn 
     let mut added = Added::default();
     let (shared_plan, shared_tape) = (plan.clone(), tape.clone());
     added.world::<Msg>(move |make| {
-        let world = make();
+        let mut world = make();
+        world.allow_overtime(properties::overtime);
         let plan = shared_plan.get().expect("it is set before any run");
         seat(&world).attach(Session::new(plan.clone(), shared_tape.clone()));
         world
@@ -224,7 +225,7 @@ impl Scenario {
                 .filter(|line| !line.is_empty())
                 .map(|line| format!("its log: {line}"));
             let said: Vec<String> =
-                said.chain(failure.warnings.iter().map(|warning| format!("it {warning}"))).collect();
+                said.chain(failure.warnings.iter().map(|warning| format!("it {}", warning.text()))).collect();
             let help = [&said[said.len().saturating_sub(8)..], &[help.to_owned()]].concat().join("\n");
             let path: Vec<&str> = machine.table.iter().map(String::as_str).chain([key]).collect();
             Some(Problem::new(refusals::locate(text, &path), message, help))

@@ -1,11 +1,11 @@
 //! The pattern as a catalogue has it, and the same for the candidates of a shrinker.
 
-use super::super::properties::{Answers, Application, Failed};
+use super::super::properties::{Answers, Application, Failed, NO_RACES};
 use super::super::{Nodes, store};
 use super::file::{self, File};
 use super::overlaps::{self, Overlaps};
 use super::{Scenario, findings, refusals};
-use faultlab_check::Property;
+use faultlab_check::{Doubt, Property};
 use faultlab_core::engine::{Span, Time};
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
@@ -25,7 +25,9 @@ macro_rules! described_by_nodes {
 
         fn claims(&self) -> Vec<Property> {
             let common = Nodes.claims().into_iter().filter(|claim| !Answers::PROMISES.contains(claim));
-            common.chain(Answers::PROMISES).chain(Application::PROPERTIES).chain(store::PROPERTIES).collect()
+            let occasional = [NO_RACES].into_iter().chain(Doubt::ALL.map(Doubt::property));
+            let of_tests = Answers::PROMISES.into_iter().chain(Application::PROPERTIES).chain(store::PROPERTIES);
+            common.chain(occasional).chain(of_tests).collect()
         }
     };
 }

@@ -5,6 +5,7 @@
 
 use super::super::disk::Disk;
 use super::super::message::{Msg, Timer};
+use super::super::node::Seat;
 use super::super::settings::Load;
 use super::super::{STRAY_ANSWERS, TIMEOUTS};
 use super::consumer::Consumer;
@@ -60,10 +61,13 @@ pub(in super::super) struct Client {
     pub(in super::super) events: Vec<Event>,
     /// The first answer that it did not wait for, and its sender.
     pub(in super::super) stray: Option<(NodeId, Msg)>,
+    /// When it last had a success, by its steady clock.
+    pub(in super::super) served_at: Option<u64>,
+    seat: Seat,
 }
 
 impl Client {
-    pub(in super::super) fn new(server: NodeId, driver: Option<NodeId>, load: &Load) -> Self {
+    pub(in super::super) fn new(server: NodeId, driver: Option<NodeId>, load: &Load, seat: Seat) -> Self {
         Self {
             server,
             contact: driver.unwrap_or(server),
@@ -83,7 +87,14 @@ impl Client {
             refusal: None,
             events: Vec::new(),
             stray: None,
+            served_at: None,
+            seat,
         }
+    }
+
+    /// Whether the verdict depends on an answer that it has yet to get.
+    pub(in super::super) fn is_awaited(&self) -> bool {
+        !self.is_finished || self.kind == Kind::Echo && self.open.is_some()
     }
 
     /// Begins the next operation, unless one is open.
@@ -133,7 +144,10 @@ impl Client {
             _ => {}
         }
         match &answer {
-            Answer::Ok(value) => self.follow_up(op, purpose == Purpose::LastRead, value),
+            Answer::Ok(value) => {
+                self.served_at = Some(ctx.steady().as_nanos());
+                self.follow_up(op, purpose == Purpose::LastRead, value);
+            }
             _ if purpose == Purpose::LastRead => {
                 self.refusal = Some(answer.clone());
                 self.consumer.keep_filled();
@@ -192,6 +206,12 @@ impl Actor<Msg> for Client {
             let release = |owner: &Datum| (Op::new(Function::Release, [owner.clone()]), Purpose::Own);
             self.queue.extend(self.owners.iter().map(release));
         }
+        // The run has gone into overtime for more requests, so the last reads are due again.
+        if ctx.steady().as_nanos() >= self.seat.session().plan.duration.as_nanos() && self.kind.has_last_reads() {
+            self.is_finished = false;
+            self.refusal = None;
+            ctx.arm(Timer::LastReads, self.finish);
+        }
         self.queue.push_back((op, Purpose::Asked(id)));
         self.proceed(ctx);
     }
@@ -212,6 +232,9 @@ impl Actor<Msg> for Client {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
         if timer == Timer::LastReads {
+            if let Some(wait) = self.seat.session().wait_for_tcp(ctx.steady().as_nanos(), self.finish) {
+                return ctx.arm(Timer::LastReads, wait);
+            }
             let function = match self.kind {
                 Kind::Kafka => Function::Crash,
                 Kind::JobQueue => Function::Drain,

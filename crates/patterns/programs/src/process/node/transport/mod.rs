@@ -175,6 +175,12 @@ impl Transport {
         (self.connections.len(), stalled.count())
     }
 
+    /// When the last of those connections will try again.
+    pub(super) fn last_repetition(&self) -> u64 {
+        let retries = self.connections.values().filter_map(|open| open.retry).filter(|retry| retry.has_repeated);
+        retries.map(|retry| retry.at).max().unwrap_or(0)
+    }
+
     /// Sends a packet of the program.
     pub(super) fn send(&mut self, packet: &Packet, ctx: &mut Context<Msg>) {
         let ends = (packet.from, packet.to);

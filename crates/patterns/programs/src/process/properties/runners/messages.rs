@@ -2,7 +2,6 @@
 //!
 //! The end of its output has only counts, and the stack traces in it may be those of exceptions that the test has handled.
 
-use super::{is_failure, is_report_of_mocha, is_report_of_pytest};
 use crate::process::message::excerpt;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +25,7 @@ pub(in super::super) fn failure(log: &[&str]) -> Option<String> {
 /// pytest marks the lines of an exception with an `E`. Of a chain of exceptions the last one has ended the test. The name of the test
 /// stands between underscores, and its parameters may be the only id.
 fn pytest(log: &[&str]) -> Option<String> {
-    let report = &log[log.iter().position(|line| is_report_of_pytest(line))?..];
+    let report = &log[log.iter().position(|line| line.contains("= FAILURES =") || line.contains("= ERRORS ="))?..];
     let is_marked = |line: &str| line == "E" || line.starts_with("E  ");
     let before = report.windows(2).rposition(|pair| !is_marked(pair[0]) && is_marked(pair[1]))?;
     let message = report[before + 1][1..].trim();
@@ -36,7 +35,7 @@ fn pytest(log: &[&str]) -> Option<String> {
 
 /// The Test Anything Protocol, which `node:test` prints, has the message in a block of YAML.
 fn tap(log: &[&str]) -> Option<String> {
-    let mut lines = log.iter().skip_while(|line| !(line.contains("not ok ") && is_failure(line)));
+    let mut lines = log.iter().skip_while(|line| !line.contains("not ok ") || line.contains(" # TODO"));
     let (indent, message) = lines.find_map(|line| line.split_once("error: ").filter(|it| it.0.trim().is_empty()))?;
     if message != "|-" {
         return Some(message.trim_matches('\'').into());
@@ -94,7 +93,8 @@ fn testify(text: &str) -> Option<String> {
 
 /// The title and the message of Mocha's first failure.
 fn mocha(log: &[&str]) -> Option<String> {
-    let report = log.iter().position(|line| is_report_of_mocha(line))?;
+    let is_count = |line: &&str| line.trim().strip_suffix(" failing").is_some_and(|it| it.parse::<u32>().is_ok());
+    let report = log.iter().position(is_count)?;
     Some(before_stack(&log[report + 1..]).strip_prefix("1) ")?.into())
 }
 

@@ -1,0 +1,75 @@
+//! A run that cannot be judged when its `duration` is over goes on, up to a bound.
+
+use super::super::machines::Job;
+use super::super::message::Msg;
+use super::super::node::{Phase, Session};
+use super::super::workload::{Answer, Client, Event, Kind};
+use super::application::{is_endless, remotes};
+use super::requests::Requests;
+use super::{crash, programs, seat, starting_since};
+use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::sim::World;
+
+/// A run may go on for this long, or for its own `duration` or `ready_within` if that is longer. TCP backs off for no longer than
+/// the fault has lasted.
+const BOUND: Span = Span::from_secs(60);
+
+/// A run goes on in steps of this length, which grow so that a hopeless one is not looked at hundreds of times.
+const FIRST_STEP: Span = Span::from_secs(1);
+
+const UNSERVED: &str = "has yet to see its requests succeed";
+
+/// For how much longer the run goes on.
+pub(in super::super) fn overtime(world: &mut World<Msg>) -> Option<Span> {
+    let session = seat(world).session();
+    let plan = &session.plan;
+    let used = world.now().since(Time::ZERO + plan.duration);
+    let left = BOUND.max(plan.duration).max(session.ready_within()) - used;
+    // The stages of a store have bounds of their own.
+    let may_go_on = !left.is_zero() && plan.config.store().is_none() && session.stopped().is_none();
+    let lack = may_go_on.then(|| session.goes_on(world.now(), &|| awaited(world, session))).flatten()?;
+    let step = FIRST_STEP.max(used / 2).min(left);
+    if lack == UNSERVED {
+        world.resume_load(step);
+    }
+    Some(step)
+}
+
+/// The node for which the verdict waits, and what it has yet to do.
+fn awaited(world: &World<Msg>, session: &Session) -> Option<(NodeId, &'static str)> {
+    if crash(world, session).is_some() {
+        return None;
+    }
+    let is_calm = world.fault_free_since().is_some();
+    let starting = programs(world).find(|(_, it)| it.job.listens() && starting_since(world, it).is_some());
+    let checking = remotes(world, Job::Finally).find(|(_, check)| check.life.phase != Phase::Over);
+    let reading = world.ids().find(|node| is_calm && world.actor::<Client>(*node).is_some_and(Client::is_awaited));
+    let mut tests = remotes(world, Job::Test).filter(|(_, test)| test.life.phase == Phase::Running);
+    let testing = || {
+        let is_stuck = || Requests::of(world, session).in_vain(world, session, None).is_some();
+        tests.find(|(node, _)| !is_endless(session, *node) || is_stuck()).map(|(node, _)| (node, "is not done"))
+    };
+    starting
+        .map(|(node, _)| (node, "is not ready"))
+        .or(checking.map(|(node, _)| (node, "has not ended")))
+        .or(reading.map(|node| (node, "waits for its last answers")))
+        .or_else(testing)
+        .or_else(|| Some((unserved(world, session).filter(|_| is_calm)?, UNSERVED)))
+}
+
+/// The first client, if no request has succeeded since the last fault, or some kind of request never has.
+fn unserved(world: &World<Msg>, session: &Session) -> Option<NodeId> {
+    let clients = || world.ids().filter_map(|node| Some((node, world.actor::<Client>(node)?)));
+    let mut has_succeeded = OrderedMap::new();
+    for pair in clients().flat_map(|(_, client)| client.events.windows(2)) {
+        if let [Event::Begun(op), Event::Ended(answer)] = pair {
+            *has_succeeded.entry(op.function.name()).or_insert(false) |= matches!(answer, Answer::Ok(_));
+        }
+    }
+    let healed = world.last_fault_change().map(Time::as_nanos);
+    let is_served = clients().any(|(_, client)| client.served_at >= healed) && has_succeeded.values().all(|has| *has);
+    // The last reads of these take what they read, so no request may follow them.
+    let is_drained = matches!(session.plan.load.kind, Kind::Kafka | Kind::JobQueue);
+    clients().next().map(|(node, _)| node).filter(|_| !is_served && !is_drained && !session.plan.has_operations)
+}
