@@ -40,8 +40,8 @@ type app struct {
 	prefix string // of the keys in Redis
 }
 
-func newApp(ctx context.Context, db *pgxpool.Pool, prefix string) (app, error) {
-	client, err := redis.Open(ctx, redis.URL())
+func newApp(db *pgxpool.Pool, prefix string) (app, error) {
+	client, err := redis.New(redis.URL())
 	if err != nil {
 		return app{}, err
 	}
@@ -58,7 +58,7 @@ func runApp(ctx context.Context) error {
 		return err
 	}
 	defer postgres.Close(db)
-	a, err := newApp(ctx, db, "demo-price:")
+	a, err := newApp(db, "demo-price:")
 	if err != nil {
 		return err
 	}

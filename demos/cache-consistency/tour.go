@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"demos/kit/postgres"
+	"demos/kit/redis"
 )
 
 // tour shows both ways in which an old price could stay: a slow reader, and a lost delete.
@@ -16,13 +17,19 @@ func tour(ctx context.Context) error {
 		return err
 	}
 	defer drop()
+	// Without a server, this says how to start one.
+	client, err := redis.Open(ctx, redis.URL())
+	if err != nil {
+		return err
+	}
+	defer client.Close()
 	prefix := "demo-tour-" + rand.Text() + ":"
-	app1, err := newApp(ctx, db, prefix)
+	app1, err := newApp(db, prefix)
 	if err != nil {
 		return err
 	}
 	defer app1.redis.Close()
-	app2, err := newApp(ctx, db, prefix)
+	app2, err := newApp(db, prefix)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ const (
 )
 
 func runWorker(ctx context.Context) error {
-	client, err := redis.Open(ctx, redis.URL())
+	client, err := redis.New(redis.URL())
 	if err != nil {
 		return err
 	}

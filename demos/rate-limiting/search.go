@@ -15,7 +15,7 @@ const redisTimeout = 200 * time.Millisecond
 
 func runSearch(ctx context.Context) error {
 	limit := ratelimit.Limit{Rate: *rate, Burst: *burst}
-	client, err := redis.Open(ctx, redis.URL())
+	client, err := redis.New(redis.URL())
 	if err != nil {
 		return err
 	}

@@ -31,8 +31,8 @@ type label struct {
 	Delivery int    `json:"delivery"` // the delivery of the message that made the label
 }
 
-func openShop(ctx context.Context, config queue.Config) (shop, error) {
-	client, err := redis.Open(ctx, redis.URL())
+func openShop(config queue.Config) (shop, error) {
+	client, err := redis.New(redis.URL())
 	if err != nil {
 		return shop{}, err
 	}
@@ -44,7 +44,7 @@ func openShop(ctx context.Context, config queue.Config) (shop, error) {
 }
 
 func runShop(ctx context.Context) error {
-	s, err := openShop(ctx, settings)
+	s, err := openShop(settings)
 	if err != nil {
 		return err
 	}

@@ -12,15 +12,22 @@ import (
 	"time"
 
 	"demos/kit"
+	"demos/kit/redis"
 	"demos/work-queues/queue"
 )
 
 // tour lets a worker die with a message in its hands, and then sends a poison message.
 func tour(ctx context.Context) error {
+	// Without a server, this says how to start one.
+	client, err := redis.Open(ctx, redis.URL())
+	if err != nil {
+		return err
+	}
+	defer client.Close()
 	config := settings
 	config.Name = "demo-tour-" + rand.Text()
 	config.RetryDelay = time.Millisecond
-	s, err := openShop(ctx, config)
+	s, err := openShop(config)
 	if err != nil {
 		return err
 	}

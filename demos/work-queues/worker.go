@@ -15,7 +15,7 @@ const workTime = 50 * time.Millisecond
 var errNoAddress = errors.New("the address is empty")
 
 func runWorker(ctx context.Context) error {
-	s, err := openShop(ctx, settings)
+	s, err := openShop(settings)
 	if err != nil {
 		return err
 	}

@@ -21,9 +21,10 @@ func URL() string {
 	return cmp.Or(os.Getenv("REDIS_URL"), "redis://localhost:6379")
 }
 
-// Open returns a client that obeys the deadlines of contexts, and sends each command only once.
-// By default go-redis does neither, so a command such as INCR may run twice.
-func Open(ctx context.Context, url string) (*Client, error) {
+// New returns a client that obeys the deadlines of contexts, and sends each command only once.
+// By default go-redis does neither, so a command such as INCR may run twice. It connects when it
+// is used, so a service can start while Redis is away.
+func New(url string) (*Client, error) {
 	options, err := redis.ParseURL(url)
 	if err != nil {
 		return nil, fmt.Errorf("the address of Redis is not valid: %w", err)
@@ -32,7 +33,15 @@ func Open(ctx context.Context, url string) (*Client, error) {
 	options.MaxRetries = -1
 	options.DialerRetries = 1
 	options.DialTimeout = time.Second
-	client := redis.NewClient(options)
+	return redis.NewClient(options), nil
+}
+
+// Open is New for a tour or a test: it fails unless the server answers.
+func Open(ctx context.Context, url string) (*Client, error) {
+	client, err := New(url)
+	if err != nil {
+		return nil, err
+	}
 	// A server that is still starting gets a moment.
 	for giveUp := time.Now().Add(startTimeout); ; time.Sleep(200 * time.Millisecond) {
 		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
