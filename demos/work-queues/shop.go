@@ -55,6 +55,9 @@ func runShop(ctx context.Context) error {
 		if errors.Is(err, queue.ErrIDInUse) {
 			return nil, kit.Status(http.StatusConflict, "%v", err)
 		}
+		if errors.Is(err, queue.ErrNotDurable) {
+			return nil, kit.Status(http.StatusInternalServerError, "%v", err)
+		}
 		return "queued", err
 	}))
 	mux.Handle("GET /labels", kit.Handler(func(r *http.Request) (any, error) {

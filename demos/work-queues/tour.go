@@ -27,6 +27,7 @@ func tour(ctx context.Context) error {
 	config := settings
 	config.Name = "demo-tour-" + rand.Text()
 	config.RetryDelay = time.Millisecond
+	config.AllowLoss = true // Nobody needs these messages after the tour, so any Redis will do.
 	s, err := openShop(config)
 	if err != nil {
 		return err

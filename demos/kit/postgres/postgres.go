@@ -52,7 +52,8 @@ func Open(ctx context.Context, url, name, tables string) (*pgxpool.Pool, error) 
 		}
 		if ctx.Err() != nil || isPermanent(err) {
 			Close(db)
-			return nil, fmt.Errorf("cannot use PostgreSQL: %w\n%s", errors.Join(ctx.Err(), err), cure)
+			err = errors.Join(ctx.Err(), err)
+			return nil, fmt.Errorf("cannot use PostgreSQL: %w\n%s", err, cure)
 		}
 		if attempt == 1 {
 			slog.Warn("waiting for PostgreSQL. "+cure, "err", err)

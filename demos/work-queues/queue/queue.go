@@ -27,6 +27,7 @@ type Config struct {
 	VisibilityTimeout time.Duration // how long a message is lent to a worker
 	RetryDelay        time.Duration // after the first failure; it then doubles, up to an hour plus jitter
 	MaxDeliveries     int
+	AllowLoss         bool // lets Send use a Redis that can lose messages; see ErrNotDurable
 }
 
 // A Message is one delivery of a job.
@@ -90,10 +91,13 @@ var send = script(fills, `
 	return redis.call('ZADD', due, now, ARGV[1])`)
 
 // Send adds a message, unless the same is in the queue or a dead letter. After an error other than
-// ErrIDInUse, send it again with the same ID.
+// ErrIDInUse or ErrNotDurable, send it again with the same ID.
 func (q *Queue) Send(ctx context.Context, id, body string) error {
 	if id == "" {
 		return errors.New("a message needs an ID")
+	}
+	if err := q.checkDurable(ctx); err != nil {
+		return fmt.Errorf("send %s: %w", id, err)
 	}
 	isStored, err := send.Run(ctx, q.redis, q.keys, id, body, rand.Text()).Bool()
 	if err == nil && !isStored {

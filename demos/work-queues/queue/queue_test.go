@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"net"
 	"os"
 	"os/exec"
 	"strings"
@@ -16,7 +17,7 @@ import (
 func open(t testing.TB) *Queue {
 	client, err := redis.Open(t.Context(), redis.URL())
 	must(t, err)
-	q, err := New(client, Config{rand.Text(), time.Hour, time.Minute, 3})
+	q, err := New(client, Config{rand.Text(), time.Hour, time.Minute, 3, true})
 	must(t, err)
 	t.Cleanup(func() {
 		client.Del(context.Background(), q.keys...)
@@ -105,19 +106,55 @@ func TestAnEvictedBodyIsAnError(t *testing.T) {
 }
 
 // startRedis gives the test a server of its own, whose settings it may change.
-func startRedis(t *testing.T) {
+func startRedis(t *testing.T, options ...string) {
 	// The path of a socket has at most about 100 bytes, so t.TempDir may be too long.
 	folder, err := os.MkdirTemp("/tmp", "queue")
 	must(t, err)
 	t.Cleanup(func() { os.RemoveAll(folder) })
 	socket := folder + "/redis.sock"
-	server := exec.CommandContext(t.Context(), "redis-server",
-		"--port", "0", "--unixsocket", socket, "--dir", folder)
+	options = append(options, "--port", "0", "--unixsocket", socket, "--dir", folder)
+	server := exec.CommandContext(t.Context(), "redis-server", options...)
 	if err := server.Start(); err != nil {
 		t.Skip("it needs redis-server:", err)
 	}
 	t.Cleanup(func() { server.Wait() })
 	t.Setenv("REDIS_URL", "unix://"+socket)
+}
+
+func TestOnlyARedisThatKeepsMessagesGetsThem(t *testing.T) {
+	const durable = "--appendonly yes --appendfsync always "
+	for options, want := range map[string]error{
+		"":                 ErrNotDurable,
+		"--appendonly yes": ErrNotDurable,
+		durable + "--no-appendfsync-on-rewrite yes": ErrNotDurable,
+		durable + "--maxmemory-policy allkeys-lru":  ErrNotDurable,
+		durable + "--maxmemory-policy volatile-lru": nil,
+		durable: nil,
+	} {
+		startRedis(t, strings.Fields(options)...)
+		q := open(t)
+		q.config.AllowLoss = false
+		if err := q.Send(t.Context(), "m2", "York"); !errors.Is(err, want) {
+			t.Errorf("with %q: got %v, want %v", options, err, want)
+		}
+	}
+}
+
+func TestARedisWithAReplicaGetsNoMessages(t *testing.T) {
+	startRedis(t, "--appendonly", "yes", "--appendfsync", "always")
+	q := open(t)
+	q.config.AllowLoss = false
+	// This connection becomes a replica.
+	replica, err := net.Dial("unix", strings.TrimPrefix(redis.URL(), "unix://"))
+	must(t, err)
+	defer replica.Close()
+	_, err = replica.Write([]byte("SYNC\r\n"))
+	must(t, err)
+	_, err = replica.Read(make([]byte, 1))
+	must(t, err)
+	if err := q.Send(t.Context(), "m2", "York"); !errors.Is(err, ErrNotDurable) {
+		t.Fatalf("got %v", err)
+	}
 }
 
 func TestWorkersEmptyAQueueThatHasFilledRedis(t *testing.T) {
