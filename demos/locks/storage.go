@@ -13,8 +13,8 @@ import (
 
 // An access is a holder's request to the storage.
 type access struct {
-	Token  int64 `json:"token"`
-	Points int   `json:"points,omitempty"`
+	Token  lock.Token `json:"token"`
+	Points int        `json:"points,omitempty"`
 }
 
 type summary struct {
@@ -40,7 +40,7 @@ func storageRoutes(store *lock.Store[int]) http.Handler {
 			}
 			if *noFencing {
 				// The mistake: the storage trusts that whoever calls it still holds the lock.
-				request.Token = 0
+				request.Token = lock.Token{}
 			}
 			points, err := do(request)
 			if errors.Is(err, lock.ErrFenced) {

@@ -42,8 +42,8 @@ func tour(ctx context.Context) error {
 	confirmed := 0
 	var failure error
 	turn := func(worker string, work func()) {
-		err := pointsLock.Do(ctx, func(ctx context.Context, token int64) error {
-			fmt.Printf("%s gets the lock with token %d, and reads.\n", worker, token)
+		err := pointsLock.Do(ctx, func(ctx context.Context, token lock.Token) error {
+			fmt.Printf("%s gets the lock with token %d, and reads.\n", worker, token.Number)
 			if points, err := addPoint(ctx, storage.URL, token, work); err != nil {
 				fmt.Printf("  %s is rejected: %v\n", worker, err)
 			} else {

@@ -38,7 +38,7 @@ func runWorker(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(r.Context(), jobTimeout)
 		defer cancel()
 		var points int
-		err := withLock(ctx, func(ctx context.Context, token int64) (err error) {
+		err := withLock(ctx, func(ctx context.Context, token lock.Token) (err error) {
 			points, err = addPoint(ctx, *storageURL, token, func() { kit.Sleep(ctx, workTime) })
 			return err
 		})
@@ -49,7 +49,7 @@ func runWorker(ctx context.Context) error {
 
 // addPoint reads the points, works for a while, and writes one more. It sends nothing once ctx has
 // ended, but it cannot call back a write that is on its way.
-func addPoint(ctx context.Context, storage string, token int64, work func()) (int, error) {
+func addPoint(ctx context.Context, storage string, token lock.Token, work func()) (int, error) {
 	var client kit.Client
 	var points int
 	if err := client.Call(ctx, "POST", storage+"/read", access{Token: token}, &points); err != nil {
@@ -85,9 +85,9 @@ func (l twoStepLock) Do(ctx context.Context, job lock.Job) error {
 	}
 	const release = `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) end`
 	defer l.redis.Eval(ctx, release, keys, owner)
-	token, err := l.redis.Incr(ctx, keys[1]).Result()
+	number, err := l.redis.Incr(ctx, keys[1]).Result()
 	if err != nil {
 		return err
 	}
-	return job(ctx, token)
+	return job(ctx, lock.Token{Number: number, Owner: owner})
 }

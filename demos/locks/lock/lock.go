@@ -39,8 +39,15 @@ func Keys(name string) []string {
 	return []string{"lock:{" + name + "}", "lock:{" + name + "}:token"}
 }
 
+// A Token names one turn. Redis can give a number out again, after a crash, a failover or an
+// eviction. The owner is random, so it tells two such turns apart.
+type Token struct {
+	Number int64  `json:"number"`
+	Owner  string `json:"owner"`
+}
+
 // A Job runs under the lock. It must stop when ctx ends, and send the token with each request.
-type Job func(ctx context.Context, token int64) error
+type Job func(ctx context.Context, token Token) error
 
 // A Lock may be used by many goroutines, which then take turns too. It is not reentrant.
 type Lock struct {
@@ -65,7 +72,7 @@ func (l *Lock) Do(ctx context.Context, job Job) error {
 	if err != nil {
 		return err
 	}
-	defer l.release(ctx, grant.owner)
+	defer l.release(ctx, grant.token.Owner)
 
 	held, end := context.WithCancelCause(ctx)
 	var watchdog sync.WaitGroup
@@ -81,8 +88,7 @@ func (l *Lock) Do(ctx context.Context, job Job) error {
 }
 
 type grant struct {
-	owner string
-	token int64
+	token Token
 	asked time.Time
 }
 
@@ -96,11 +102,11 @@ func (l *Lock) acquire(ctx context.Context) (grant, error) {
 	for {
 		owner := rand.Text()
 		asked := time.Now()
-		token, err := l.run(ctx, acquireScript, owner)
-		if err == nil && token > 0 && l.left(asked) > 0 {
-			return grant{owner, token, asked}, nil
+		number, err := l.run(ctx, acquireScript, owner)
+		if err == nil && number > 0 && l.left(asked) > 0 {
+			return grant{Token{number, owner}, asked}, nil
 		}
-		if err != nil || token > 0 {
+		if err != nil || number > 0 {
 			// The key may be set although the answer is lost or too late.
 			l.release(ctx, owner)
 		}
@@ -124,7 +130,7 @@ func (l *Lock) renew(ctx context.Context, grant grant, end context.CancelCauseFu
 		case <-time.After(l.ttl/3 - time.Since(asked)):
 		}
 		asked = time.Now()
-		renewed, err := l.run(ctx, renewScript, grant.owner)
+		renewed, err := l.run(ctx, renewScript, grant.token.Owner)
 		if err == nil && renewed == 0 {
 			end(ErrLost)
 		} else if err == nil {

@@ -45,11 +45,11 @@ func TestAFormerHolderNeitherRenewsNorReleases(t *testing.T) {
 	second, err := l.acquire(ctx)
 	must(t, err)
 
-	renewed, err := l.run(ctx, renewScript, first.owner)
+	renewed, err := l.run(ctx, renewScript, first.token.Owner)
 	must(t, err)
-	l.release(ctx, first.owner)
+	l.release(ctx, first.token.Owner)
 	owner := client.Get(ctx, l.keys[0]).Val()
-	if renewed != 0 || owner != second.owner || second.token <= first.token {
+	if renewed != 0 || owner != second.token.Owner || second.token.Number <= first.token.Number {
 		t.Fatalf("renewed: %d, owner: %q, grants: %v and %v", renewed, owner, first, second)
 	}
 }
@@ -61,7 +61,7 @@ func TestAPanicReleasesTheLock(t *testing.T) {
 			t.Fatal("the panic is gone, or the lock is not")
 		}
 	}()
-	l.Do(t.Context(), func(context.Context, int64) error { panic("broken") })
+	l.Do(t.Context(), func(context.Context, Token) error { panic("broken") })
 }
 
 // A fakeRedis answers after 100 ms. From `failsAt` on, renewals get `answer` and `err`.
@@ -92,7 +92,7 @@ func TestTheJobEndsWhenTheLeaseMayBeLost(t *testing.T) {
 			fake := fakeRedis{failsAt: begun.Add(10500 * time.Millisecond), err: err}
 			l, _ := New(fake, "job", 3*time.Second)
 			var got time.Duration
-			err := l.Do(t.Context(), func(ctx context.Context, _ int64) error {
+			err := l.Do(t.Context(), func(ctx context.Context, _ Token) error {
 				<-ctx.Done()
 				got = time.Since(begun)
 				return ctx.Err()
@@ -108,29 +108,29 @@ func TestAReadShutsOutEarlierHoldersAlsoAfterARestart(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "points")
 	store, err := OpenStore[int](path)
 	must(t, err)
-	must(t, store.Write(1, 7))
-	_, err = store.Read(2)
+	must(t, store.Write(Token{1, "a"}, 7))
+	_, err = store.Read(Token{2, "b"})
 	must(t, err)
 
 	store, err = OpenStore[int](path)
 	must(t, err)
-	if err := store.Write(1, 8); !errors.Is(err, ErrFenced) || store.Peek() != 7 {
+	if err := store.Write(Token{1, "a"}, 8); !errors.Is(err, ErrFenced) || store.Peek() != 7 {
 		t.Fatalf("got %v, and the value is %d", err, store.Peek())
 	}
-	must(t, store.Write(2, 8))
+	must(t, store.Write(Token{2, "b"}, 8))
 }
 
 func TestOnlyAWriteThatSucceedsChangesTheValue(t *testing.T) {
 	store, err := OpenStore[[]string](filepath.Join(t.TempDir(), "names"))
 	must(t, err)
 	written := []string{"Ann"}
-	must(t, store.Write(1, written))
-	read, err := store.Read(1)
+	must(t, store.Write(Token{1, "a"}, written))
+	read, err := store.Read(Token{1, "a"})
 	must(t, err)
 	written[0] = "written"
 	read[0] = "read"
 	store.Peek()[0] = "peeked"
-	if store.Write(1, []string{"\xff"}) == nil {
+	if store.Write(Token{1, "a"}, []string{"\xff"}) == nil {
 		t.Error("text that JSON cannot keep was accepted")
 	}
 	if got := store.Peek()[0]; got != "Ann" {
@@ -138,9 +138,27 @@ func TestOnlyAWriteThatSucceedsChangesTheValue(t *testing.T) {
 	}
 }
 
+func TestARedisThatForgetsItsCounterLetsNoSecondHolderIn(t *testing.T) {
+	l, client := open(t)
+	store, err := OpenStore[int](filepath.Join(t.TempDir(), "points"))
+	must(t, err)
+	first, err := l.acquire(t.Context())
+	must(t, err)
+	_, err = store.Read(first.token)
+	must(t, err)
+
+	must(t, client.Del(t.Context(), l.keys...).Err())
+	second, err := l.acquire(t.Context())
+	must(t, err)
+	if _, err := store.Read(second.token); !errors.Is(err, ErrFenced) {
+		t.Fatalf("%v was admitted beside %v: %v", second.token, first.token, err)
+	}
+	must(t, store.Write(first.token, 1))
+}
+
 func BenchmarkTurn(b *testing.B) {
 	l, _ := open(b)
 	for b.Loop() {
-		must(b, l.Do(b.Context(), func(context.Context, int64) error { return nil }))
+		must(b, l.Do(b.Context(), func(context.Context, Token) error { return nil }))
 	}
 }

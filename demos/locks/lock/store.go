@@ -25,13 +25,13 @@ type Store[T any] struct {
 }
 
 type fenced struct {
-	Fence int64           `json:"fence"` // the largest token so far
+	Fence Token           `json:"fence"` // the latest token so far
 	Value json.RawMessage `json:"value"`
 }
 
 // OpenStore reads the file, or makes it with the zero value.
 func OpenStore[T any](path string) (*Store[T], error) {
-	s := &Store[T]{path: path, state: fenced{0, []byte("null")}}
+	s := &Store[T]{path: path, state: fenced{Token{}, []byte("null")}}
 	content, err := os.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(content, &s.state)
@@ -50,7 +50,7 @@ func OpenStore[T any](path string) (*Store[T], error) {
 
 // Read records its token too. Otherwise an earlier holder could still write between this holder's
 // read and its write, and would be overwritten.
-func (s *Store[T]) Read(token int64) (T, error) {
+func (s *Store[T]) Read(token Token) (T, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.admit(fenced{token, s.state.Value}); err != nil {
@@ -61,7 +61,7 @@ func (s *Store[T]) Read(token int64) (T, error) {
 }
 
 // Write checks the token and sets the value in one step.
-func (s *Store[T]) Write(token int64, value T) error {
+func (s *Store[T]) Write(token Token, value T) error {
 	encoded, err := encode(value)
 	if err != nil {
 		return err
@@ -71,10 +71,11 @@ func (s *Store[T]) Write(token int64, value T) error {
 	return s.admit(fenced{token, encoded})
 }
 
-// admit accepts an equal token, because a holder sends several requests in its turn.
+// admit accepts the same token again, because a holder sends several requests in its turn. It
+// rejects another holder with the same number, which a Redis that has lost its counter gives out.
 func (s *Store[T]) admit(next fenced) error {
-	if next.Fence < s.state.Fence {
-		return fmt.Errorf("%w: token %d is older than %d", ErrFenced, next.Fence, s.state.Fence)
+	if token, fence := next.Fence, s.state.Fence; token != fence && token.Number <= fence.Number {
+		return fmt.Errorf("%w: token %d is not above %d", ErrFenced, token.Number, fence.Number)
 	}
 	// A Store that forgot its fence in a restart would let an old holder in again.
 	if err := save(s.path, next); err != nil {
