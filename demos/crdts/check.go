@@ -66,7 +66,9 @@ func check(ctx context.Context) error {
 	views, agree := look(ctx, all)
 	kit.Sometimes("the-replicas-differ", !agree)
 	// Views can be equal by chance, while updates that cancel each other are still on their way.
-	isComplete := func(v view) bool { return least <= v.Sold && v.Sold <= most }
+	isComplete := func(v view) bool {
+		return v.Sold != nil && least <= v.Sold.Int64() && v.Sold.Int64() <= most
+	}
 	for !(agree && isComplete(views[0])) && kit.Sleep(patience, 300*time.Millisecond) {
 		views, agree = look(ctx, all)
 	}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"math/big"
 	"net/http"
 	"strings"
 	"sync"
@@ -22,9 +24,11 @@ func (s shop) Merge(other shop) shop {
 
 // A view is what a customer sees.
 type view struct {
-	Sold int64
+	Sold *big.Int
 	Cart []string
 }
+
+func (v view) String() string { return fmt.Sprintf("{Sold:%v Cart:%v}", v.Sold, v.Cart) }
 
 type store interface {
 	crdt.Updater[shop]
@@ -63,12 +67,12 @@ func peer(url string) func(context.Context) (shop, error) {
 func routes(s store) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("POST /sales", kit.Handler(func(r *http.Request) (any, error) {
-		amount, err := kit.Body[int32](r)
+		amount, err := kit.Body[int64](r)
 		if err != nil {
 			return nil, err
 		}
 		return "counted", s.Update(func(id string, state shop) shop {
-			return shop{state.Sold.Add(id, int64(amount)), state.Cart}
+			return shop{state.Sold.Add(id, amount), state.Cart}
 		})
 	}))
 	mux.Handle("PUT /cart/{item}", kit.Handler(func(r *http.Request) (any, error) {

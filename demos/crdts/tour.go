@@ -54,7 +54,7 @@ func tour(ctx context.Context) error {
 		var n1, n2 view
 		call("n1", "GET", "/view", nil, &n1)
 		call("n2", "GET", "/view", nil, &n2)
-		fmt.Printf("  n1: %+v  n2: %+v\n", n1, n2)
+		fmt.Printf("  n1: %v  n2: %v\n", n1, n2)
 	}
 
 	call("n1", "PUT", "/cart/kettle", nil, nil)

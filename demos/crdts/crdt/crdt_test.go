@@ -4,10 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strconv"
 	"testing"
@@ -31,7 +32,7 @@ func checkLaws[T State[T]](t *testing.T, change func(*rand.Rand, string, T) T) {
 			"associative": {a.Merge(b).Merge(c), a.Merge(b.Merge(c))},
 			"idempotent":  {a.Merge(a), a},
 		} {
-			if !reflect.DeepEqual(sides[0], sides[1]) {
+			if fmt.Sprint(sides[0]) != fmt.Sprint(sides[1]) {
 				t.Fatalf("not %s: %v", law, sides)
 			}
 		}
@@ -59,7 +60,7 @@ func TestARemovalCoversOnlyWhatItHasSeen(t *testing.T) {
 	}
 }
 
-func TestAReplicaKeepsItsIdentityOnlyWithItsState(t *testing.T) {
+func TestAReplicaThatLosesItsFileOrGetsAnOldOneLosesNoSale(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state")
 	sell := func(amount int64) Counter {
 		r, err := Open[Counter](path)
@@ -73,11 +74,16 @@ func TestAReplicaKeepsItsIdentityOnlyWithItsState(t *testing.T) {
 		return r.State()
 	}
 	sell(6)
-	before := sell(-1)
+	backup, err := os.ReadFile(path)
+	before := sell(2)
+	if err := errors.Join(err, os.WriteFile(path, backup, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	before = before.Merge(sell(1))
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if merged := before.Merge(sell(3)); merged.Value() != 8 || len(merged) != 2 {
+	if merged := before.Merge(sell(3)); merged.Value().Int64() != 12 {
 		t.Fatalf("merged to %v", merged)
 	}
 }
@@ -98,7 +104,7 @@ func TestFollowOutlastsAPeerThatHangs(t *testing.T) {
 			}
 			return Counter{}.Add("n2", 2), nil
 		}, time.Second)
-		if pulls != 4 || r.State().Value() != 2 {
+		if pulls != 4 || r.State().Value().Int64() != 2 {
 			t.Fatalf("%d pulls gave %v", pulls, r.State())
 		}
 	})
@@ -131,6 +137,22 @@ func TestTwoReplicasCannotShareAFile(t *testing.T) {
 	first.Close()
 	if first.Update(func(id string, c Counter) Counter { return c.Add(id, 1) }) == nil {
 		t.Fatal("it writes without its lock")
+	}
+}
+
+func TestACounterDoesNotOverflow(t *testing.T) {
+	for amount, want := range map[int64]string{
+		math.MaxInt64: "27670116110564327421",
+		math.MinInt64: "-27670116110564327424",
+	} {
+		var theirs Counter
+		encoded, err := json.Marshal(Counter{}.Add("n1", amount).Add("n1", amount))
+		if err := errors.Join(err, json.Unmarshal(encoded, &theirs)); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(Counter{}.Add("n2", amount).Merge(theirs).Value()); got != want {
+			t.Errorf("three times %d are %s", amount, got)
+		}
 	}
 }
 

@@ -25,6 +25,7 @@ type State[T any] interface {
 // A Replica keeps a state in a file. Nobody sees a change before it is on the disk.
 type Replica[T State[T]] struct {
 	path string
+	id   string
 
 	mu      sync.Mutex
 	lock    *os.File // is nil after Close
@@ -32,21 +33,20 @@ type Replica[T State[T]] struct {
 	encoded []byte // what the file has
 }
 
-// The identity lies in the same file as the state, so a replica that loses one loses both.
+// saved is the content of the file.
 type saved[T any] struct {
-	ID    string
 	State T
 }
 
-// Open recovers a replica from its file. Without one, it begins under a new identity.
-// Never start one from a backup or a copy: it would use the numbers of its lost updates again.
+// Open recovers a replica from its file, if there is one, and gives it a new identity. The file
+// may be a backup or a copy, and under its old identity it would use numbers a second time.
 func Open[T State[T]](path string) (*Replica[T], error) {
 	// Each change replaces the state's file, so the lock needs another.
 	lock, err := os.Create(path + ".lock")
 	if err != nil {
 		return nil, err
 	}
-	r := &Replica[T]{path: path, lock: lock, current: saved[T]{ID: rand.Text()}}
+	r := &Replica[T]{path: path, id: rand.Text(), lock: lock}
 	if err := r.load(); err != nil {
 		return nil, errors.Join(fmt.Errorf("load %s: %w", path, err), r.Close())
 	}
@@ -54,7 +54,7 @@ func Open[T State[T]](path string) (*Replica[T], error) {
 }
 
 func (r *Replica[T]) load() error {
-	// Two replicas on one file would share an identity, and a merge would lose the changes of one.
+	// Two replicas on one file would overwrite each other's changes.
 	if err := syscall.Flock(int(r.lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		return fmt.Errorf("another replica may be using it: %w", err)
 	}
@@ -93,7 +93,7 @@ func (r *Replica[T]) Update(change func(id string, state T) T) error {
 	if r.lock == nil {
 		return fs.ErrClosed
 	}
-	next := saved[T]{r.current.ID, change(r.current.ID, r.current.State)}
+	next := saved[T]{change(r.id, r.current.State)}
 	encoded, err := json.Marshal(next)
 	if err != nil || bytes.Equal(encoded, r.encoded) {
 		return err
