@@ -51,7 +51,7 @@ func (w warehouse) receive(r *http.Request) (any, error) {
 	if *noInbox {
 		return "packed", pgx.BeginFunc(ctx, w.db, pack)
 	}
-	isNew, err := outbox.Receive(ctx, w.db, event, pack)
+	isNew, err := outbox.Receive(ctx, w.db, "packing", event, pack)
 	if !isNew {
 		return "seen before", err
 	}

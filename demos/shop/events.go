@@ -61,7 +61,7 @@ func (p platform) withEvents(
 		if err != nil || json.Unmarshal(event.Payload, &c) != nil {
 			return nil, kit.Status(http.StatusBadRequest, "the body must be an event")
 		}
-		return outbox.Receive(r.Context(), db, event, func(tx pgx.Tx) error {
+		return outbox.Receive(r.Context(), db, name, event, func(tx pgx.Tx) error {
 			return apply(r.Context(), tx, event.Key, c.Status)
 		})
 	}))

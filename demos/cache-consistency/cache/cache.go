@@ -4,8 +4,7 @@
 //   - A Write that fails or dies may have committed. Then Get can return the old value, but only
 //     until the next successful Flush, and not for a whole TTL.
 //
-// Both need a Redis that never brings back a deleted key, as one does that restarts from a
-// snapshot or fails over to a replica. One that restarts empty is fine.
+// Both hold also when Redis restarts from a snapshot or fails over to a replica.
 package cache
 
 import (
@@ -53,14 +52,26 @@ func New(db *pgxpool.Pool, client redis.Cmdable, ttl, leaseTTL time.Duration) (*
 // an older snapshot could return an old value to the holder of a new lease.
 type Loader func(ctx context.Context) (string, error)
 
+// A snapshot or a replica can bring back a key that was deleted. Redis takes a new replication ID
+// at each start and each promotion, so each entry begins with that ID, and others count as missing.
+const entries = `
+	local history = redis.call('INFO', 'replication'):match('master_replid:(%x+)')
+	local function get()
+		local entry = redis.call('GET', KEYS[1])
+		return entry and entry:sub(1, #history) == history and entry:sub(#history + 1)
+	end
+	local function set(entry, ttl)
+		redis.call('SET', KEYS[1], history .. entry, 'PX', ttl)
+	end`
+
 // getOrLease returns the entry, and makes that a lease if there is none. A client may send a
 // command twice, and the late copy must not bring back a lease that a write has erased. So the
 // lease ends with the time at which Redis has granted it.
-var getOrLease = redis.NewScript(`
-	local entry = redis.call('GET', KEYS[1])
+var getOrLease = redis.NewScript(entries + `
+	local entry = get()
 	if entry then return entry end
 	local lease = ARGV[1] .. table.concat(redis.call('TIME'), '.')
-	redis.call('SET', KEYS[1], lease, 'PX', ARGV[2])
+	set(lease, ARGV[2])
 	return lease`)
 
 // Get returns the copy under the key, or else loads it. If Redis fails, so does Get, which
@@ -90,9 +101,9 @@ func (c *Cache) Get(ctx context.Context, key string, load Loader) (string, error
 	return load(ctx)
 }
 
-var storeIfLeased = redis.NewScript(`
-	if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
-	redis.call('SET', KEYS[1], ARGV[2], 'PX', ARGV[3])
+var storeIfLeased = redis.NewScript(entries + `
+	if get() ~= ARGV[1] then return 0 end
+	set(ARGV[2], ARGV[3])
 	return 1`)
 
 // fill stores the value only if the key still holds the lease. A writer's delete erases the

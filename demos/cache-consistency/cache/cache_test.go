@@ -4,6 +4,9 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"os"
+	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -72,7 +75,8 @@ func TestALateCopyOfACommandBringsNoLeaseBack(t *testing.T) {
 	c, key := open(t)
 	_, err := c.Get(t.Context(), key, func(ctx context.Context) (string, error) {
 		// The reader has sent the prefix and its random text, and Redis has added the rest.
-		sent := c.redis.Get(ctx, key).Val()[:len(leasePrefix+rand.Text())]
+		entry := c.redis.Get(ctx, key).Val()
+		sent := entry[strings.Index(entry, leasePrefix):][:len(leasePrefix+rand.Text())]
 		must(t, c.Write(ctx, key, noChange))
 		return "$10", getOrLease.Run(ctx, c.redis, []string{key}, sent, 60_000).Err()
 	})
@@ -82,7 +86,7 @@ func TestALateCopyOfACommandBringsNoLeaseBack(t *testing.T) {
 
 func TestADeadReadersLeaseBlocksOnlyTheStoring(t *testing.T) {
 	c, key := open(t)
-	must(t, c.redis.Set(t.Context(), key, leasePrefix+"dead", time.Minute).Err())
+	must(t, getOrLease.Run(t.Context(), c.redis, []string{key}, leasePrefix+"dead", 60_000).Err())
 	expect(t, c, key, "$10", "$10")
 	expect(t, c, key, "$12", "$12")
 }
@@ -107,6 +111,53 @@ func TestFlushMakesALostDeleteOnce(t *testing.T) {
 func TestATTLIsRequired(t *testing.T) {
 	if _, err := New(nil, nil, 0, time.Second); err == nil {
 		t.Fatal("a TTL of 0 was accepted")
+	}
+}
+
+func TestASnapshotBringsNoDeletedCopyBack(t *testing.T) {
+	// The path of a socket has at most about 100 bytes, so t.TempDir may be too long.
+	folder, err := os.MkdirTemp("/tmp", "cache")
+	must(t, err)
+	defer os.RemoveAll(folder)
+	socket := folder + "/redis.sock"
+	t.Setenv("REDIS_URL", "unix://"+socket)
+	start := func() (kill func()) {
+		server := exec.Command("redis-server",
+			"--port", "0", "--unixsocket", socket, "--dir", folder)
+		if err := server.Start(); err != nil {
+			t.Skip("it needs redis-server:", err)
+		}
+		return func() { server.Process.Kill(); server.Wait() }
+	}
+	kill := start()
+	defer func() { kill() }()
+	c, key := open(t)
+	expect(t, c, key, "$10", "$10")
+	must(t, c.redis.Save(t.Context()).Err())
+	must(t, c.Write(t.Context(), key, noChange))
+
+	kill()
+	kill = start()
+	c, _ = open(t)
+	expect(t, c, key, "$12", "$12")
+	expect(t, c, key, "$15", "$12")
+}
+
+func TestCommitsWaitForTheDiskWhateverTheSetting(t *testing.T) {
+	c, _ := open(t)
+	db := c.db
+	for _, change := range []string{
+		"INSERT INTO stale_keys (key) VALUES ('a')",
+	} {
+		var setting string
+		err := pgx.BeginFunc(t.Context(), db, func(tx pgx.Tx) error {
+			_, err := tx.Exec(t.Context(), "SET LOCAL synchronous_commit = off; "+change)
+			row := tx.QueryRow(t.Context(), "SHOW synchronous_commit")
+			return errors.Join(err, row.Scan(&setting))
+		})
+		if err != nil || setting != "on" {
+			t.Errorf("%s: synchronous_commit is %q, %v", change, setting, err)
+		}
 	}
 }
 

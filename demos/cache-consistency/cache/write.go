@@ -13,7 +13,16 @@ import (
 const Table = `CREATE TABLE stale_keys (
 	id  bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	key text NOT NULL
-);`
+);` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT ON stale_keys
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
+
+// waitForDisk overrides synchronous_commit = off for one transaction. The tables call it in a
+// trigger, because with that setting a crash can undo a commit that others have heard of.
+// The cache could then keep a value that the database has forgotten.
+const waitForDisk = `
+CREATE OR REPLACE FUNCTION wait_for_disk() RETURNS trigger LANGUAGE plpgsql AS
+$$ BEGIN SET LOCAL synchronous_commit = on; RETURN NULL; END $$;`
 
 const batchSize = 100
 

@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -37,14 +38,16 @@ type Request struct {
 	Content []byte // all that makes the request what it is, such as its path and its body
 }
 
-// A Response is a final result. A refusal, such as "insufficient funds", is one too.
+// A Response is a final result. A refusal, such as "insufficient funds", is one too. As in
+// HTTP, it has a Status of 400 or more.
 type Response struct {
 	Status int
 	Body   []byte
 }
 
 // Do calls work unless the key has a response already, and returns the key's response. work must
-// make all its changes in tx. If it fails, nothing is stored, and a retry starts afresh.
+// make all its changes in tx. If it fails, nothing is stored, and a retry starts afresh. If it
+// refuses, the refusal is stored and its changes are not.
 func Do(
 	ctx context.Context, db *pgxpool.Pool, r Request, work func(tx pgx.Tx) (Response, error),
 ) (Response, error) {
@@ -61,7 +64,7 @@ func Do(
 			response, err = stored(ctx, tx, r, hash[:])
 			return err
 		}
-		if response, err = work(tx); err != nil {
+		if response, err = undoIfRefused(ctx, tx, work); err != nil {
 			return err
 		}
 		const store = "UPDATE requests SET status = $3, body = $4 WHERE caller = $1 AND key = $2"
@@ -72,6 +75,20 @@ func Do(
 		return Response{}, fmt.Errorf("request %s: %w", r.Key, err)
 	}
 	return response, nil
+}
+
+// undoIfRefused keeps a request that is refused halfway from leaving its first half behind.
+func undoIfRefused(
+	ctx context.Context, tx pgx.Tx, work func(pgx.Tx) (Response, error),
+) (Response, error) {
+	if _, err := tx.Exec(ctx, "SAVEPOINT before_work"); err != nil {
+		return Response{}, err
+	}
+	response, err := work(tx)
+	if err == nil && response.Status >= http.StatusBadRequest {
+		_, err = tx.Exec(ctx, "ROLLBACK TO before_work")
+	}
+	return response, err
 }
 
 // stored returns the first attempt's response, if that attempt was the same request.

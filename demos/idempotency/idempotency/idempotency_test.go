@@ -17,8 +17,8 @@ import (
 	"demos/kit/postgres"
 )
 
-// A counter answers with the number of its effects. The body "fail" fails after the effect, and
-// "no status" forgets the status.
+// A counter answers with the number of its effects. The body "fail" fails after the effect,
+// "refuse" refuses after it, and "no status" forgets the status.
 type counter struct {
 	db *pgxpool.Pool
 }
@@ -40,6 +40,8 @@ func count(r *http.Request, body []byte, tx pgx.Tx) (idempotency.Response, error
 	switch string(body) {
 	case "fail":
 		err = errors.New("broken")
+	case "refuse":
+		return idempotency.Response{Status: http.StatusConflict, Body: fmt.Append(nil, effects)}, err
 	case "no status":
 		return idempotency.Response{}, err
 	}
@@ -128,6 +130,13 @@ func TestWorkKeepsTheDefaultIsolationLevel(t *testing.T) {
 	if err != nil || level != "serializable" {
 		t.Errorf("got the level %q and the error %v, want serializable", level, err)
 	}
+}
+
+func TestARefusalIsStoredWithoutItsChanges(t *testing.T) {
+	c := open(t)
+	c.expect(t, "c1", "k1", "/", "refuse", "409 1")
+	c.expect(t, "c1", "k2", "/", "a", "201 1")
+	c.expect(t, "c1", "k1", "/", "refuse", "409 1")
 }
 
 func BenchmarkNewKey(b *testing.B) {

@@ -21,7 +21,16 @@ const Table = `CREATE TABLE outbox (
 	id       uuid   NOT NULL DEFAULT gen_random_uuid(),
 	key      text   NOT NULL,
 	payload  jsonb  NOT NULL
-);`
+);` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT ON outbox
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
+
+// waitForDisk overrides synchronous_commit = off for one transaction. The tables call it in a
+// trigger, because with that setting a crash can undo a commit that others have heard of.
+// The relay could then publish an order that the database forgets.
+const waitForDisk = `
+CREATE OR REPLACE FUNCTION wait_for_disk() RETURNS trigger LANGUAGE plpgsql AS
+$$ BEGIN SET LOCAL synchronous_commit = on; RETURN NULL; END $$;`
 
 const batchSize = 100
 

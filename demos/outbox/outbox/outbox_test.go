@@ -90,7 +90,8 @@ func TestAnEventThatCommitsLateIsNotSkipped(t *testing.T) {
 func TestAnEventIsAppliedOnceAlsoAfterAFailure(t *testing.T) {
 	db := open(t)
 	event := outbox.Event{ID: "6f1c5f0e-8a5b-4c55-9d3e-0a4f6b7c8d9e"}
-	_, err := outbox.Receive(t.Context(), db, event, func(pgx.Tx) error { return errBroken })
+	fail := func(pgx.Tx) error { return errBroken }
+	_, err := outbox.Receive(t.Context(), db, "packing", event, fail)
 	if !errors.Is(err, errBroken) {
 		t.Fatalf("got %v, want the error of apply", err)
 	}
@@ -99,7 +100,7 @@ func TestAnEventIsAppliedOnceAlsoAfterAFailure(t *testing.T) {
 	for range 4 {
 		deliveries.Go(func() {
 			apply := func(pgx.Tx) error { applied.Add(1); return nil }
-			if _, err := outbox.Receive(t.Context(), db, event, apply); err != nil {
+			if _, err := outbox.Receive(t.Context(), db, "packing", event, apply); err != nil {
 				t.Error(err)
 			}
 		})
@@ -108,6 +109,38 @@ func TestAnEventIsAppliedOnceAlsoAfterAFailure(t *testing.T) {
 	if applied.Load() != 1 {
 		t.Fatalf("applied %d times", applied.Load())
 	}
+}
+
+func TestCommitsWaitForTheDiskWhateverTheSetting(t *testing.T) {
+	db := open(t)
+	for _, change := range []string{
+		"INSERT INTO outbox (key, payload) VALUES ('a', '1')",
+		"INSERT INTO inbox (consumer, id) VALUES ('a', gen_random_uuid())",
+	} {
+		var setting string
+		err := pgx.BeginFunc(t.Context(), db, func(tx pgx.Tx) error {
+			_, err := tx.Exec(t.Context(), "SET LOCAL synchronous_commit = off; "+change)
+			row := tx.QueryRow(t.Context(), "SHOW synchronous_commit")
+			return errors.Join(err, row.Scan(&setting))
+		})
+		if err != nil || setting != "on" {
+			t.Errorf("%s: synchronous_commit is %q, %v", change, setting, err)
+		}
+	}
+}
+
+func TestEachConsumerOfAnInboxAppliesTheEvent(t *testing.T) {
+	db := open(t)
+	event := outbox.Event{ID: "6f1c5f0e-8a5b-4c55-9d3e-0a4f6b7c8d9e"}
+	var applied []string
+	for _, consumer := range []string{"packing", "billing", "packing", "billing"} {
+		_, err := outbox.Receive(t.Context(), db, consumer, event, func(pgx.Tx) error {
+			applied = append(applied, consumer)
+			return nil
+		})
+		must(t, err)
+	}
+	expect(t, applied, "packing", "billing")
 }
 
 func BenchmarkAddAndPublish(b *testing.B) {

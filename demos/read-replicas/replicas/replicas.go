@@ -42,7 +42,17 @@ func (r *Router) Write(ctx context.Context, change func(pgx.Tx) error) (Position
 		return 0, fmt.Errorf("connect to the primary: %w", err)
 	}
 	defer conn.Release()
-	if err := pgx.BeginFunc(ctx, conn, change); err != nil {
+	// With synchronous_commit off, the position could lie before the commit.
+	const waitForDisk = `SELECT set_config('synchronous_commit', 'on', true)
+		WHERE current_setting('synchronous_commit') = 'off'`
+	err = pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
+		if err := change(tx); err != nil {
+			return err
+		}
+		_, err := tx.Exec(ctx, waitForDisk)
+		return err
+	})
+	if err != nil {
 		return 0, fmt.Errorf("write to the primary: %w", err)
 	}
 	// Inside the transaction, the position would lie before the record of the commit.

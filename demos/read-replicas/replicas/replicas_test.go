@@ -111,6 +111,23 @@ func TestPositionsAsText(t *testing.T) {
 	}
 }
 
+func TestAPositionIncludesItsWriteAlsoWithoutSynchronousCommit(t *testing.T) {
+	r := open(t)
+	for range 5 {
+		var inserted string
+		session, err := r.Write(t.Context(), func(tx pgx.Tx) error {
+			_, err := tx.Exec(t.Context(),
+				"SET LOCAL synchronous_commit = off; INSERT INTO notes VALUES (1)")
+			const query = "SELECT pg_current_wal_insert_lsn()::text"
+			return errors.Join(err, tx.QueryRow(t.Context(), query).Scan(&inserted))
+		})
+		must(t, err)
+		if beforeCommit, err := ParsePosition(inserted); err != nil || session <= beforeCommit {
+			t.Fatalf("the position is %v, and the commit lies after %s: %v", session, inserted, err)
+		}
+	}
+}
+
 func BenchmarkRead(b *testing.B) {
 	r := open(b)
 	session := write(b, r)

@@ -17,7 +17,9 @@ const BarrierTable = `CREATE TABLE saga_barrier (
 	state   text        NOT NULL CHECK (state IN ('done', 'refused', 'undone')),
 	created timestamptz NOT NULL DEFAULT now(),
 	PRIMARY KEY (saga, step)
-);`
+);` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT OR UPDATE ON saga_barrier
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
 
 // Of two calls that insert the same row at once, the second waits until the first has ended.
 const insertState = "INSERT INTO saga_barrier VALUES ($1, $2, $3) ON CONFLICT DO NOTHING"

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,17 +16,27 @@ import (
 // Table is what the orchestrator's database needs.
 const Table = `CREATE TABLE sagas (
 	id      text        PRIMARY KEY CHECK (id <> ''),
+	steps   text[]      NOT NULL,
 	input   jsonb       NOT NULL,
 	status  text        NOT NULL DEFAULT 'running',
 	step    int         NOT NULL DEFAULT 0,
 	started timestamptz NOT NULL,
 	claimed timestamptz NOT NULL DEFAULT now()
 );
-CREATE INDEX ON sagas (claimed) WHERE status IN ('running', 'undoing');`
+CREATE INDEX ON sagas (claimed) WHERE status IN ('running', 'undoing');` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT OR UPDATE ON sagas
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
+
+// waitForDisk overrides synchronous_commit = off for one transaction. The tables call it in a
+// trigger, because with that setting a crash can undo a commit that others have heard of.
+// No worker would undo the steps of a saga that the database has forgotten.
+const waitForDisk = `
+CREATE OR REPLACE FUNCTION wait_for_disk() RETURNS trigger LANGUAGE plpgsql AS
+$$ BEGIN SET LOCAL synchronous_commit = on; RETURN NULL; END $$;`
 
 const batchSize = 10
 
-// ErrIDReused says that a saga with this id has been started with another input.
+// ErrIDReused says that a saga with this id has been started with other steps or input.
 var ErrIDReused = errors.New("the id belongs to another saga")
 
 // Start saves a new saga, which will then end even if the caller crashes. With the same id and
@@ -37,10 +48,11 @@ func (o *Orchestrator) Start(ctx context.Context, id string, input any) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
 	defer cancel()
-	// The update changes nothing, but counts as a row if the input is the same.
-	tag, err := o.db.Exec(ctx, `INSERT INTO sagas (id, input, started) VALUES ($1, $2, $3)
-		ON CONFLICT (id) DO UPDATE SET input = sagas.input WHERE sagas.input = excluded.input`,
-		id, encoded, time.Now())
+	// The update changes nothing, but counts as a row if the saga is the same.
+	tag, err := o.db.Exec(ctx, `INSERT INTO sagas (id, steps, input, started)
+		VALUES ($1, $2, $3, $4) ON CONFLICT (id) DO UPDATE SET input = sagas.input
+		WHERE sagas.steps = excluded.steps AND sagas.input = excluded.input`,
+		id, o.names, encoded, time.Now())
 	if err == nil && tag.RowsAffected() == 0 {
 		err = ErrIDReused
 	}
@@ -60,14 +72,15 @@ func (o *Orchestrator) load(ctx context.Context, id string) (row, error) {
 	ctx, cancel := context.WithTimeout(ctx, o.config.Timeout)
 	defer cancel()
 	var r row
-	err := o.db.QueryRow(ctx, "SELECT status, step, input, started FROM sagas WHERE id = $1", id).
-		Scan(&r.status, &r.step, &r.input, &r.started)
+	var names []string
+	const query = "SELECT status, step, steps, input, started FROM sagas WHERE id = $1"
+	err := o.db.QueryRow(ctx, query, id).Scan(&r.status, &r.step, &names, &r.input, &r.started)
 	if err != nil {
 		return r, fmt.Errorf("load saga %s: %w", id, err)
 	}
-	isMissing := r.status == Running && r.step >= len(o.config.Steps)
-	if isMissing || r.status == Undoing && r.step >= o.pivot {
-		return r, fmt.Errorf("saga %s was started with other steps", id)
+	// In another list, the step's number would mean another step.
+	if !slices.Equal(names, o.names) || r.status == Undoing && r.step >= o.pivot {
+		return r, fmt.Errorf("saga %s was started with other steps: %q", id, names)
 	}
 	return r, nil
 }
@@ -96,13 +109,13 @@ func (o *Orchestrator) claim(ctx context.Context) ([]string, error) {
 	defer cancel()
 	rows, _ := o.db.Query(ctx, `UPDATE sagas SET claimed = now() WHERE id IN (
 		SELECT id FROM sagas
-		WHERE status IN ('running', 'undoing') AND claimed <= now() - $1::interval
+		WHERE status IN ('running', 'undoing') AND steps = $3 AND claimed <= now() - $1::interval
 		ORDER BY claimed LIMIT $2 FOR UPDATE SKIP LOCKED
-	) RETURNING id`, o.config.Retry, batchSize)
+	) RETURNING id`, o.config.Retry, batchSize, o.names)
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
-// Run is the worker: it resumes unfinished sagas until ctx ends.
+// Run is the worker: it resumes the unfinished sagas that have its steps, until ctx ends.
 func (o *Orchestrator) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		ids, err := o.claim(ctx)

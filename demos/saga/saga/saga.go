@@ -50,10 +50,11 @@ type Config struct {
 	Patience time.Duration // in a saga of this age, an unknown step is undone and not repeated
 }
 
-// An Orchestrator drives sagas. Several may share one table.
+// An Orchestrator drives sagas. Several may share one table, also if their steps differ.
 type Orchestrator struct {
 	db     *pgxpool.Pool
 	config Config
+	names  []string // of the steps; each saga is saved with them
 	pivot  int
 }
 
@@ -66,6 +67,13 @@ func New(db *pgxpool.Pool, config Config) (*Orchestrator, error) {
 	if len(config.Steps) == 0 || slices.ContainsFunc(config.Steps, lacksDo) {
 		return nil, errors.New("saga: it needs steps, and each step needs a Do")
 	}
+	var names []string
+	for _, step := range config.Steps {
+		if step.Name == "" || slices.Contains(names, step.Name) {
+			return nil, errors.New("saga: each step needs a name of its own")
+		}
+		names = append(names, step.Name)
+	}
 	pivot := slices.IndexFunc(config.Steps, func(step Step) bool { return step.Undo == nil })
 	if pivot < 0 {
 		pivot = len(config.Steps)
@@ -74,7 +82,7 @@ func New(db *pgxpool.Pool, config Config) (*Orchestrator, error) {
 		return nil, fmt.Errorf("saga: %q has no Undo, so a later Undo would never be called",
 			config.Steps[pivot].Name)
 	}
-	return &Orchestrator{db, config, pivot}, nil
+	return &Orchestrator{db, config, names, pivot}, nil
 }
 
 // A position names the next call of a saga.

@@ -43,10 +43,10 @@ func orchestrator(
 		return func(context.Context, string, json.RawMessage) error { return call(name) }
 	}
 	steps := []saga.Step{
-		{Do: action("T1"), Undo: action("C1")},
-		{Do: action("T2"), Undo: action("C2")},
-		{Do: action("T3")},
-		{Do: action("T4")},
+		{Name: "T1", Do: action("T1"), Undo: action("C1")},
+		{Name: "T2", Do: action("T2"), Undo: action("C2")},
+		{Name: "T3", Do: action("T3")},
+		{Name: "T4", Do: action("T4")},
 	}
 	config := saga.Config{Timeout: time.Minute, Retry: time.Millisecond, Patience: patience}
 	config.Steps = steps
@@ -187,6 +187,44 @@ func TestAnUndoAfterThePivotIsRefused(t *testing.T) {
 	if _, err := saga.New(nil, config); err == nil {
 		t.Error("the steps were accepted")
 	}
+}
+
+func TestCommitsWaitForTheDiskWhateverTheSetting(t *testing.T) {
+	db := open(t)
+	for _, change := range []string{
+		"INSERT INTO sagas (id, steps, input, started) VALUES ('a', '{}', '1', now())",
+		"UPDATE sagas SET step = 1",
+		"INSERT INTO saga_barrier VALUES ('a', 'T1', 'done')",
+	} {
+		var setting string
+		err := pgx.BeginFunc(t.Context(), db, func(tx pgx.Tx) error {
+			_, err := tx.Exec(t.Context(), "SET LOCAL synchronous_commit = off; "+change)
+			row := tx.QueryRow(t.Context(), "SHOW synchronous_commit")
+			return errors.Join(err, row.Scan(&setting))
+		})
+		if err != nil || setting != "on" {
+			t.Errorf("%s: synchronous_commit is %q, %v", change, setting, err)
+		}
+	}
+}
+
+func TestOnlyTheStepsThatStartedASagaResumeIt(t *testing.T) {
+	db := open(t)
+	old := orchestrator(t, db, time.Hour, func(string) error { return nil })
+	expect(t, old.Start(t.Context(), "a", nil), nil)
+
+	steps := []saga.Step{{Name: "T0", Do: func(context.Context, string, json.RawMessage) error {
+		t.Error("called a step that the saga does not have")
+		return nil
+	}}}
+	changed, err := saga.New(db, saga.Config{Steps: steps, Timeout: time.Minute, Retry: 1})
+	expect(t, err, nil)
+	expect(t, changed.Start(t.Context(), "a", nil), saga.ErrIDReused)
+	if status, err := changed.Resume(t.Context(), "a"); err == nil {
+		t.Fatalf("other steps have made it %s", status)
+	}
+	_, err = old.Resume(t.Context(), "a")
+	expect(t, err, nil)
 }
 
 func BenchmarkSagaOfFourSteps(b *testing.B) {

@@ -15,7 +15,9 @@ const BarrierTable = `CREATE TABLE tcc_barrier (
 	branch  text        PRIMARY KEY CHECK (branch <> ''),
 	state   text        NOT NULL CHECK (state IN ('reserved', 'confirmed', 'cancelled')),
 	created timestamptz NOT NULL DEFAULT now()
-);`
+);` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT OR UPDATE ON tcc_barrier
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
 
 // ErrCancelled is the answer to a try that comes after its cancel.
 var ErrCancelled = errors.New("the branch is cancelled")

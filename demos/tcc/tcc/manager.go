@@ -25,7 +25,16 @@ const Table = `CREATE TABLE tcc_transactions (
 	branches jsonb       NOT NULL,
 	decision text        CHECK (decision IN ('confirm', 'cancel')),
 	due      timestamptz NOT NULL
-);`
+);` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT OR UPDATE ON tcc_transactions
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
+
+// waitForDisk overrides synchronous_commit = off for one transaction. The tables call it in a
+// trigger, because with that setting a crash can undo a commit that others have heard of.
+// A manager that forgets its decision cancels one branch after it has confirmed another.
+const waitForDisk = `
+CREATE OR REPLACE FUNCTION wait_for_disk() RETURNS trigger LANGUAGE plpgsql AS
+$$ BEGIN SET LOCAL synchronous_commit = on; RETURN NULL; END $$;`
 
 const batchSize = 20
 

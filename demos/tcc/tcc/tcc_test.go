@@ -161,6 +161,26 @@ func TestABranchNeedsAnID(t *testing.T) {
 	}
 }
 
+func TestCommitsWaitForTheDiskWhateverTheSetting(t *testing.T) {
+	db := open(t)
+	for _, change := range []string{
+		"INSERT INTO tcc_transactions VALUES ('a', '[]', NULL, now())",
+		"UPDATE tcc_transactions SET decision = 'confirm'",
+		"INSERT INTO tcc_barrier VALUES ('a', 'reserved')",
+		"UPDATE tcc_barrier SET state = 'confirmed'",
+	} {
+		var setting string
+		err := pgx.BeginFunc(t.Context(), db, func(tx pgx.Tx) error {
+			_, err := tx.Exec(t.Context(), "SET LOCAL synchronous_commit = off; "+change)
+			row := tx.QueryRow(t.Context(), "SHOW synchronous_commit")
+			return errors.Join(err, row.Scan(&setting))
+		})
+		if err != nil || setting != "on" {
+			t.Errorf("%s: synchronous_commit is %q, %v", change, setting, err)
+		}
+	}
+}
+
 func BenchmarkTryAndConfirm(b *testing.B) {
 	db := open(b)
 	nothing := func(pgx.Tx) error { return nil }

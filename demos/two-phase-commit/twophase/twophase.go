@@ -27,7 +27,16 @@ const Table = `CREATE TABLE decisions (
 	participants text[]      NOT NULL,
 	committed    boolean     NOT NULL DEFAULT false,
 	started      timestamptz NOT NULL DEFAULT now()
-);`
+);` + waitForDisk + `
+CREATE TRIGGER durable BEFORE INSERT OR UPDATE OR DELETE ON decisions
+WHEN (current_setting('synchronous_commit') = 'off') EXECUTE FUNCTION wait_for_disk();`
+
+// waitForDisk overrides synchronous_commit = off for one transaction. The tables call it in a
+// trigger, because with that setting a crash can undo a commit that others have heard of.
+// A log that forgets its decision aborts one participant after it has committed another.
+const waitForDisk = `
+CREATE OR REPLACE FUNCTION wait_for_disk() RETURNS trigger LANGUAGE plpgsql AS
+$$ BEGIN SET LOCAL synchronous_commit = on; RETURN NULL; END $$;`
 
 // ErrUnknown says that the decision may or may not be in the log. Recover settles it either way.
 var ErrUnknown = errors.New("the outcome is unknown")

@@ -169,6 +169,25 @@ func TestWaitersForALockLeaveItsHolderAConnection(t *testing.T) {
 	expect(t, c, fmt.Sprint(count, " effects, 0 prepared, 0 rows"))
 }
 
+func TestCommitsWaitForTheDiskWhateverTheSetting(t *testing.T) {
+	db := open(t).config.Log
+	for _, change := range []string{
+		"INSERT INTO decisions VALUES ('t1', '{}')",
+		"UPDATE decisions SET committed = true",
+		"DELETE FROM decisions",
+	} {
+		var setting string
+		err := pgx.BeginFunc(t.Context(), db, func(tx pgx.Tx) error {
+			_, err := tx.Exec(t.Context(), "SET LOCAL synchronous_commit = off; "+change)
+			row := tx.QueryRow(t.Context(), "SHOW synchronous_commit")
+			return errors.Join(err, row.Scan(&setting))
+		})
+		if err != nil || setting != "on" {
+			t.Errorf("%s: synchronous_commit is %q, %v", change, setting, err)
+		}
+	}
+}
+
 func BenchmarkTwoParticipants(b *testing.B) {
 	c := open(b)
 	for b.Loop() {
