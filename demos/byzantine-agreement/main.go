@@ -14,6 +14,7 @@ var (
 	listen  = flag.String("listen", "localhost:8081", "the address of this server")
 	self    = flag.String("self", "", "this server among the members (default: as -listen)")
 	members = flag.String("members", local, "all validators; for the check, the honest ones")
+	folder  = flag.String("data", ".", "the folder in which a validator notes that it has run")
 	timeout = kit.Positive("timeout", 100*time.Millisecond, "the timeout of a step in round 1")
 	pause   = kit.Positive("pause", 600*time.Millisecond, "the wait before each height")
 	quiet   = kit.Positive("for", 2*time.Second, "how long the check waits for the faults to end")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -49,7 +50,7 @@ func run(ctx context.Context, role func([]string) []persona) error {
 	all := strings.Split(*members, ",")
 	isSelf := func(member string) bool { return member == self }
 	peers := slices.DeleteFunc(slices.Clone(all), isSelf)
-	return serve(ctx, listener, self, all, role(peers))
+	return serve(ctx, listener, *folder, self, all, role(peers))
 }
 
 // keyOf spares the demo its key files. Anyone can compute these keys, so they protect nothing.
@@ -58,13 +59,14 @@ func keyOf(member string) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(seed[:])
 }
 
-func newValidator(self string, all []string, payee string) (*bft.Validator, error) {
+func newValidator(self string, all []string, payee, marker string) (*bft.Validator, error) {
 	var keys []ed25519.PublicKey
 	for _, member := range all {
 		keys = append(keys, keyOf(member).Public().(ed25519.PublicKey))
 	}
 	coin := func(height int) string { return fmt.Sprintf("coin %d goes to ", height) }
 	return bft.New(bft.Config{
+		Ledger: "coins", Marker: marker,
 		Key: keyOf(self), Validators: keys, Timeout: *timeout, Pause: *pause,
 		Propose: func(height int) string { return coin(height) + payee },
 		IsValid: func(height int, block string) bool {
@@ -74,15 +76,18 @@ func newValidator(self string, all []string, payee string) (*bft.Validator, erro
 	})
 }
 
-func serve(ctx context.Context, l net.Listener, self string, all []string, as []persona) error {
+func serve(
+	ctx context.Context, l net.Listener, folder, self string, all []string, as []persona,
+) error {
 	var tasks sync.WaitGroup
 	defer tasks.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 
 	var validators []*bft.Validator
-	for _, persona := range as {
-		validator, err := newValidator(self, all, persona.payee)
+	for i, persona := range as {
+		marker := filepath.Join(folder, fmt.Sprintf("started-%s-%d", self, i))
+		validator, err := newValidator(self, all, persona.payee, marker)
 		if err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -14,6 +15,11 @@ import (
 
 // tour lets the liar v2 propose the first block, and tell v1 and v3 another one than v4.
 func tour(ctx context.Context) error {
+	folder, err := os.MkdirTemp("", "bft")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(folder)
 	var listeners []net.Listener
 	var all []string
 	for range 4 {
@@ -36,7 +42,7 @@ func tour(ctx context.Context) error {
 			personas = twins(peers)
 		}
 		// A server that fails shows below, as a ledger that does not come.
-		servers.Go(func() { _ = serve(ctx, listeners[i], self, all, personas) })
+		servers.Go(func() { _ = serve(ctx, listeners[i], folder, self, all, personas) })
 	}
 
 	fmt.Println("v2 proposes a block to v1 and v3 in which coin 0 goes to the dealer.")

@@ -19,8 +19,10 @@ type answer struct {
 	First bool         `json:"first"` // is true for the first ID of a process
 }
 
+func runInit(context.Context) error { return snowflake.CreateFile(markIn(*folder)) }
+
 func runGenerator(ctx context.Context) error {
-	file, err := openMark(*folder)
+	file, err := snowflake.OpenFile(markIn(*folder))
 	if err != nil {
 		return err
 	}
@@ -32,8 +34,8 @@ func runGenerator(ctx context.Context) error {
 	return kit.Serve(ctx, *listen, handler)
 }
 
-func openMark(folder string) (*snowflake.File, error) {
-	return snowflake.OpenFile(filepath.Join(folder, fmt.Sprintf("worker-%d.mark", *worker)))
+func markIn(folder string) string {
+	return filepath.Join(folder, fmt.Sprintf("worker-%d.mark", *worker))
 }
 
 // start does what a new process does.

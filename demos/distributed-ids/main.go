@@ -20,6 +20,7 @@ var (
 func main() {
 	kit.Main(
 		kit.Command{Name: "tour", About: "show the pattern in one process", Run: tour},
+		kit.Command{Name: "init", About: "make the mark of a new worker number", Run: runInit},
 		kit.Command{Name: "generator", About: "issue IDs over HTTP", Run: runGenerator},
 		kit.Command{Name: "check", About: "ask for IDs, and compare them", Run: check},
 	)

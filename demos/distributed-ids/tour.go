@@ -19,7 +19,10 @@ func tour(ctx context.Context) error {
 		return err
 	}
 	defer os.RemoveAll(folder)
-	file, err := openMark(folder)
+	if err := snowflake.CreateFile(markIn(folder)); err != nil {
+		return err
+	}
+	file, err := snowflake.OpenFile(markIn(folder))
 	if err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ var (
 func main() {
 	kit.Main(
 		kit.Command{Name: "tour", About: "show the pattern, in one process", Run: tour},
+		kit.Command{Name: "init", About: "make the file of a new server", Run: runInit},
 		kit.Command{Name: "server", About: "be the primary or a replica", Run: runServer},
 		kit.Command{Name: "monitor", About: "replace a silent primary", Run: runMonitor},
 		kit.Command{Name: "check", About: "place orders, and look for them", Run: check},

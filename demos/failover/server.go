@@ -13,6 +13,8 @@ import (
 	"demos/kit"
 )
 
+func runInit(context.Context) error { return failover.Create(*data) }
+
 func runServer(ctx context.Context) error {
 	if !slices.Contains(strings.Split(*servers, ","), *listen) {
 		return fmt.Errorf("-servers must name %s", *listen)

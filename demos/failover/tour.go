@@ -38,7 +38,11 @@ func tour(ctx context.Context) error {
 			// n2 and n3 cannot reach n1, so it does not hear of its successor from them.
 			others = []failover.Peer{peers[3-i], unreachable{}}
 		}
-		server, err := failover.Open(filepath.Join(dir, fmt.Sprint(i)), others)
+		path := filepath.Join(dir, fmt.Sprint(i))
+		if err := failover.Create(path); err != nil {
+			return err
+		}
+		server, err := failover.Open(path, others)
 		if err != nil {
 			return err
 		}

@@ -22,6 +22,7 @@ var (
 func main() {
 	kit.Main(
 		kit.Command{Name: "tour", About: "show the pattern, all in one process", Run: tour},
+		kit.Command{Name: "init", About: "prepare the folder of a new server", Run: runInit},
 		kit.Command{Name: "server", About: "be an acceptor and a proposer", Run: runServer},
 		kit.Command{Name: "check", About: "check that no decision changes", Run: check},
 	)

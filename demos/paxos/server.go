@@ -17,6 +17,8 @@ import (
 
 const decisionTimeout = 30 * time.Second
 
+func runInit(context.Context) error { return paxos.Create(*folder) }
+
 func runServer(ctx context.Context) error {
 	all := strings.Split(*members, ",")
 	acceptor, err := openAcceptor(*folder)
@@ -74,8 +76,11 @@ func openAcceptor(folder string) (*paxos.Acceptor, error) {
 		return acceptor, err
 	}
 	defer acceptor.Close()
-	// The mistake: each start has an empty folder, as in a container without a volume.
+	// The mistake: a container without a volume, which calls Create at each start.
 	empty, err := os.MkdirTemp(folder, "start")
+	if err == nil {
+		err = paxos.Create(empty)
+	}
 	if err != nil {
 		return nil, err
 	}

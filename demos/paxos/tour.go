@@ -24,6 +24,9 @@ func tour(ctx context.Context) error {
 	var running [3]atomic.Pointer[http.Handler]
 	var addresses []string
 	for i := range running {
+		if err := paxos.Create(filepath.Join(root, fmt.Sprint(i))); err != nil {
+			return err
+		}
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if routes := running[i].Load(); routes != nil {
 				(*routes).ServeHTTP(w, r)

@@ -24,6 +24,7 @@ var (
 func main() {
 	kit.Main(
 		kit.Command{Name: "tour", About: "show the pattern, in one process", Run: tour},
+		kit.Command{Name: "init", About: "prepare the folder of a new node", Run: runInit},
 		kit.Command{Name: "node", About: "keep a replica, and coordinate requests", Run: runNode},
 		kit.Command{Name: "load", About: "read and write, and print the history", Run: load},
 		kit.Command{Name: "audit", About: "check that each node serves", Run: audit},

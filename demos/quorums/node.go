@@ -17,7 +17,10 @@ import (
 type node struct {
 	store       *quorum.Store
 	coordinator *quorum.Coordinator
+	layout      string // all nodes, and the sizes of the quorums
 }
+
+func runInit(context.Context) error { return quorum.Create(*data) }
 
 func runNode(ctx context.Context) error {
 	n, err := newNode(*data, *listen, strings.Split(*nodes, ","), *timeout)
@@ -39,14 +42,15 @@ func newNode(dir, self string, all []string, timeout time.Duration) (node, error
 	if err != nil {
 		return node{}, err
 	}
+	layout := fmt.Sprintf("%v r=%d w=%d", distinct, *readQuorum, *writeQuorum)
 	replicas := []quorum.Replica{store}
 	for _, address := range all {
 		if address != self {
-			replicas = append(replicas, remote(address))
+			replicas = append(replicas, remote{address, layout})
 		}
 	}
 	coordinator, err := quorum.New(replicas, *readQuorum, *writeQuorum, timeout)
-	return node{store, coordinator}, err
+	return node{store, coordinator, layout}, err
 }
 
 func (n node) routes() http.Handler {
@@ -67,6 +71,10 @@ func (n node) routes() http.Handler {
 		return "stored", err
 	}))
 	mux.Handle("POST /replica", kit.Handler(func(r *http.Request) (any, error) {
+		// The reads of one layout need not meet the writes of another.
+		if theirs := r.URL.Query().Get("layout"); theirs != n.layout {
+			return nil, kit.Status(http.StatusConflict, "this node has %s, not %s", n.layout, theirs)
+		}
 		version, err := kit.Body[quorum.Version](r)
 		if err != nil {
 			return nil, err
@@ -90,13 +98,14 @@ func (n node) read(ctx context.Context, key string) (quorum.Version, error) {
 	return version, err
 }
 
-// remote is the replica at this address.
-type remote string
+// remote is the replica of another node.
+type remote struct{ address, layout string }
 
 func (r remote) Offer(ctx context.Context, key string, v quorum.Version) (quorum.Version, error) {
 	var stored quorum.Version
 	// A path could not carry keys such as "" or "..".
-	address := "http://" + string(r) + "/replica?key=" + url.QueryEscape(key)
+	query := url.Values{"key": {key}, "layout": {r.layout}}
+	address := "http://" + r.address + "/replica?" + query.Encode()
 	err := kit.Client{}.Call(ctx, "POST", address, v, &stored)
 	return stored, err
 }

@@ -26,7 +26,11 @@ func tour(ctx context.Context) error {
 	var cutOff atomic.Int32 // the number of the node that reaches no other
 	var stores [3]*quorum.Store
 	for i := range stores {
-		if stores[i], err = quorum.Open(filepath.Join(dir, fmt.Sprint(i))); err != nil {
+		folder := filepath.Join(dir, fmt.Sprint(i))
+		if err := quorum.Create(folder); err != nil {
+			return err
+		}
+		if stores[i], err = quorum.Open(folder); err != nil {
 			return err
 		}
 		defer stores[i].Close()
@@ -43,7 +47,7 @@ func tour(ctx context.Context) error {
 			return err
 		}
 		coordinators = append(coordinators, coordinator)
-		server := httptest.NewServer(node{stores[from-1], coordinator}.routes())
+		server := httptest.NewServer(node{store: stores[from-1], coordinator: coordinator}.routes())
 		defer server.Close()
 		urls[from] = server.URL + "/values/price"
 	}

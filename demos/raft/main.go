@@ -13,6 +13,7 @@ var (
 	self    = flag.String("self", "", "this server among the members (default: as -listen)")
 	members = flag.String("members", "localhost:8081,localhost:8082,localhost:8083", "all servers")
 	folder  = flag.String("data", "data", "the folder of this server's log")
+	isNew   = flag.Bool("new", false, "allow a missing log; only for this server's first start")
 
 	heartbeat     = kit.Positive("heartbeat", 100*time.Millisecond, "the time between heartbeats")
 	election      = kit.Positive("election", time.Second, "the shortest election timeout")

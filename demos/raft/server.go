@@ -49,13 +49,15 @@ func runServer(ctx context.Context) error {
 	if *trace {
 		config.Trace = os.Stderr
 	}
-	return serve(ctx, listener, *folder, config)
+	return serve(ctx, listener, *folder, *isNew, config)
 }
 
 // serve runs one server until ctx ends or its disk fails.
-func serve(ctx context.Context, listener net.Listener, folder string, config raft.Config) error {
+func serve(
+	ctx context.Context, listener net.Listener, folder string, isNew bool, config raft.Config,
+) error {
 	defer listener.Close()
-	disk, saved, err := raft.OpenDisk(folder)
+	disk, saved, err := raft.OpenDisk(folder, isNew)
 	if err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ func withCluster(ctx context.Context, root string, use func(*client, *atomic.Val
 			Client: &http.Client{Transport: link{url, &cutOff}},
 		}
 		folder := filepath.Join(root, fmt.Sprint(i))
-		servers.Go(func() { failures[i] = serve(ctx, listeners[i], folder, config) })
+		servers.Go(func() { failures[i] = serve(ctx, listeners[i], folder, true, config) })
 	}
 	err := use(&client{servers: urls}, &cutOff)
 	stop()

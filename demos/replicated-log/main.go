@@ -26,6 +26,7 @@ var (
 func main() {
 	kit.Main(
 		kit.Command{Name: "tour", About: "show the pattern, in one process", Run: tour},
+		kit.Command{Name: "init", About: "make a new broker's or controller's file", Run: runInit},
 		kit.Command{Name: "broker", About: "lead or follow", Run: runBroker},
 		kit.Command{Name: "controller", About: "keep the ISR, and elect", Run: runController},
 		kit.Command{Name: "check", About: "produce and consume, and compare", Run: check},

@@ -10,6 +10,8 @@ import (
 	"demos/replicated-log/replog"
 )
 
+func runInit(context.Context) error { return replog.Create(*data) }
+
 func runController(ctx context.Context) error {
 	c, err := replog.OpenController(*data, strings.Split(*brokers, ","), *tick*5/2)
 	if err != nil {

@@ -41,7 +41,11 @@ func tour(ctx context.Context) error {
 	isr := []string{"b1", "b2", "b3"}
 	for _, name := range isr {
 		config.Name = name
-		if all[name], err = replog.Open(filepath.Join(dir, name), config); err != nil {
+		path := filepath.Join(dir, name)
+		if err := replog.Create(path); err != nil {
+			return err
+		}
+		if all[name], err = replog.Open(path, config); err != nil {
 			return err
 		}
 		defer all[name].Close()

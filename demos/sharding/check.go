@@ -21,7 +21,7 @@ var caller = kit.Client{Timeout: 300 * time.Millisecond}
 func check(ctx context.Context) error {
 	old := strings.Split(*founders, ",")
 	all := append(slices.Clone(old), *newcomer)
-	client := &shard.Client{Seeds: all, Call: callServer}
+	client := &shard.Client{Founders: old, Seeds: all, Call: callServer}
 	load, stop := context.WithTimeout(ctx, *loadTime)
 	defer stop()
 	var operator sync.WaitGroup

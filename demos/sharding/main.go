@@ -22,6 +22,7 @@ var (
 func main() {
 	kit.Main(
 		kit.Command{Name: "tour", About: "show the pattern, in one process", Run: tour},
+		kit.Command{Name: "init", About: "make the file of a new server", Run: runInit},
 		kit.Command{Name: "server", About: "keep some slots", Run: runServer},
 		kit.Command{Name: "check", About: "store carts while a server comes and goes", Run: check},
 	)

@@ -11,6 +11,8 @@ import (
 	"demos/sharding/shard"
 )
 
+func runInit(context.Context) error { return shard.Create(*data) }
+
 func runServer(ctx context.Context) error {
 	server, err := shard.Open(*data, shard.Config{
 		Name:     *listen,

@@ -28,7 +28,8 @@ func tour(ctx context.Context) error {
 	config.Send = func(ctx context.Context, to string, handover shard.Handover) error {
 		if changed == "" && len(handover.Slot.Data) > 0 {
 			changed = slices.Min(slices.Collect(maps.Keys(handover.Slot.Data)))
-			reply, err := servers[source].Do(ctx, shard.Request{Key: changed, Value: new("mug")})
+			write := shard.Request{Key: changed, Value: new("mug"), Founders: config.Founders}
+			reply, err := servers[source].Do(ctx, write)
 			if err != nil {
 				return err
 			}
@@ -39,13 +40,17 @@ func tour(ctx context.Context) error {
 	}
 	for _, name := range names {
 		config.Name = name
-		if servers[name], err = shard.Open(filepath.Join(dir, name), config); err != nil {
+		path := filepath.Join(dir, name)
+		if err := shard.Create(path); err != nil {
+			return err
+		}
+		if servers[name], err = shard.Open(path, config); err != nil {
 			return err
 		}
 		defer servers[name].Close()
 	}
 	var asked []string
-	client := shard.Client{Seeds: names[:1]}
+	client := shard.Client{Founders: config.Founders, Seeds: names[:1]}
 	client.Call = func(ctx context.Context, name string, r shard.Request) (shard.Reply, error) {
 		asked = append(asked, name)
 		return servers[name].Do(ctx, r)

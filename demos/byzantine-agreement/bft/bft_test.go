@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"encoding/json"
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,7 @@ func key(i int) ed25519.PrivateKey {
 
 func validator(t testing.TB, self, count int) *Validator {
 	config := Config{
+		Ledger: "coins", Marker: filepath.Join(t.TempDir(), "started"),
 		Key: key(self), Timeout: time.Second, Pause: time.Minute,
 		Propose: func(int) string { return "own" },
 		IsValid: func(_ int, block string) bool { return block != "invalid" },
@@ -36,7 +38,7 @@ func validator(t testing.TB, self, count int) *Validator {
 // from returns the message as each of these validators signs it.
 func from(m Message, senders ...int) (signed []Message) {
 	for _, m.From = range senders {
-		m.Signature = ed25519.Sign(key(m.From), m.signed())
+		m.Signature = ed25519.Sign(key(m.From), m.signed("coins"))
 		signed = append(signed, m)
 	}
 	return signed
@@ -130,6 +132,21 @@ func TestABlockThatCouldStopTheGossipIsNotPassedOn(t *testing.T) {
 	v.startRound(1)
 	if len(v.all) > 0 {
 		t.Fatalf("it would send %d such messages", len(v.all))
+	}
+}
+
+func TestAValidatorThatHasForgottenItsVotesDoesNotStart(t *testing.T) {
+	if _, err := New(validator(t, 0, 4).config); err == nil {
+		t.Fatal("it has started again")
+	}
+}
+
+func TestVotesOfAnotherLedgerDoNotCount(t *testing.T) {
+	v := validator(t, 0, 4)
+	v.config.Ledger = "shares"
+	tell(v, from(Message{Round: 1, Step: Precommit, Block: "A"}, 1, 2, 3))
+	if blocks, _ := v.Ledger(); len(blocks) != 0 {
+		t.Fatalf("it has committed %q", blocks)
 	}
 }
 

@@ -54,15 +54,15 @@ func (m *Message) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// signed covers every field, so that a vote cannot be reused for another step or round.
-func (m Message) signed() []byte {
-	return fmt.Appendf(nil, "bft %d %d %d %d %d %q",
-		m.From, m.Height, m.Round, m.Step, m.PolkaRound, m.Block)
+// signed covers every field, so that a vote cannot be reused for another ledger, step or round.
+func (m Message) signed(ledger string) []byte {
+	return fmt.Appendf(nil, "bft %q %d %d %d %d %d %q",
+		ledger, m.From, m.Height, m.Round, m.Step, m.PolkaRound, m.Block)
 }
 
-func (m Message) isSignedBy(validators []ed25519.PublicKey) bool {
+func (m Message) isSignedFor(ledger string, validators []ed25519.PublicKey) bool {
 	return 0 <= m.From && m.From < len(validators) &&
-		ed25519.Verify(validators[m.From], m.signed(), m.Signature)
+		ed25519.Verify(validators[m.From], m.signed(ledger), m.Signature)
 }
 
 // signers counts validators and not messages, since a liar can send as many as it likes.

@@ -113,7 +113,7 @@ func (v *Validator) sign(m Message) {
 	m.From = v.self
 	m.Height = len(v.ledger)
 	m.Round = v.round
-	m.Signature = ed25519.Sign(v.config.Key, m.signed())
+	m.Signature = ed25519.Sign(v.config.Key, m.signed(v.config.Ledger))
 	v.add(m)
 }
 

@@ -1,12 +1,15 @@
 // Package bft lets validators agree on a list of blocks while fewer than a third of them lie.
-// The algorithm is Tendermint. A Validator keeps everything in memory, so it must not restart.
+// The algorithm is Tendermint. A Validator keeps everything in memory, so it refuses to restart.
 package bft
 
 import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -14,6 +17,8 @@ import (
 
 // Config has the settings of one validator. Its functions must not call the Validator.
 type Config struct {
+	Ledger     string // a name that no other ledger has
+	Marker     string // the path of a file which says that this validator has run
 	Key        ed25519.PrivateKey
 	Validators []ed25519.PublicKey // in the same order everywhere
 	Timeout    time.Duration       // for each step of round 1; round 2 has twice as much
@@ -69,6 +74,12 @@ func New(config Config) (*Validator, error) {
 	if !isMember {
 		return nil, errors.New("the key belongs to none of the validators")
 	}
+	if config.Ledger == "" || config.Marker == "" {
+		return nil, errors.New("a validator needs the name of its ledger, and a path for its marker")
+	}
+	if err := markFirstStart(config.Marker); err != nil {
+		return nil, fmt.Errorf("a validator can start only once: %w", err)
+	}
 	// Two such quorums share more than a third of the validators, and so an honest one.
 	quorum := 2*len(keys)/3 + 1
 	if config.UnsafeRoundDown {
@@ -78,6 +89,21 @@ func New(config Config) (*Validator, error) {
 		config: config, self: self, quorum: quorum, changed: make(chan struct{}),
 		byHeight: map[int][]Message{}, convicted: map[int]bool{}, deadlines: map[Step]time.Time{},
 	}, nil
+}
+
+// markFirstStart fails if the file exists. A validator that restarted would have forgotten its
+// votes, and could contradict them like one more liar.
+func markFirstStart(path string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	folder, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Sync(), folder.Sync(), folder.Close())
 }
 
 // Ledger returns the committed blocks, and the validators that have signed contradictions.
@@ -97,7 +123,8 @@ func (v *Validator) Receive(messages []Message) {
 				known.Block == m.Block && known.PolkaRound == m.PolkaRound
 		}
 		isNew := !slices.ContainsFunc(v.byHeight[m.Height], isSame)
-		if isNew && m.Round > 0 && len(m.Block) <= MaxBlock && m.isSignedBy(v.config.Validators) {
+		fits := m.Round > 0 && len(m.Block) <= MaxBlock
+		if isNew && fits && m.isSignedFor(v.config.Ledger, v.config.Validators) {
 			v.add(m)
 		}
 	}

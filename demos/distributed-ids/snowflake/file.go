@@ -18,6 +18,17 @@ type File struct {
 	lock *os.File
 }
 
+// CreateFile makes the mark of a worker number that has never been used. Call it when you assign
+// the number, and not at each start.
+func CreateFile(path string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(file, 0)
+	return errors.Join(err, file.Sync(), file.Close())
+}
+
 // OpenFile locks the path, so that no second generator starts from the same mark. Its folder must
 // exist, and must outlive the process.
 func OpenFile(path string) (*File, error) {
@@ -36,11 +47,11 @@ func OpenFile(path string) (*File, error) {
 // Close frees the path. Do not use its generator afterwards.
 func (f *File) Close() error { return f.lock.Close() }
 
-// Load refuses a damaged file, since starting from 0 could repeat IDs.
+// Load refuses a missing or damaged file, since starting from 0 could repeat IDs.
 func (f *File) Load(context.Context) (int64, error) {
 	text, err := os.ReadFile(f.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return 0, nil
+		return 0, fmt.Errorf("%w: initialise it only if its worker number is new", err)
 	}
 	if err != nil {
 		return 0, err

@@ -38,7 +38,11 @@ func (m *machine) start(t testing.TB) *Generator {
 }
 
 func open(t testing.TB) *File {
-	file, err := OpenFile(filepath.Join(t.TempDir(), "mark"))
+	path := filepath.Join(t.TempDir(), "mark")
+	if err := CreateFile(path); err != nil {
+		t.Fatal(err)
+	}
+	file, err := OpenFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,6 +150,19 @@ func TestAFileKeepsItsMarkAndNoticesDamage(t *testing.T) {
 func TestTwoGeneratorsCannotShareAFile(t *testing.T) {
 	if _, err := OpenFile(open(t).path); err == nil {
 		t.Fatal("the file was opened twice")
+	}
+}
+
+func TestAGeneratorThatHasLostItsMarkDoesNotStart(t *testing.T) {
+	file := open(t)
+	if CreateFile(file.path) == nil {
+		t.Error("a mark was set back to 0")
+	}
+	if err := os.Remove(file.path); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := New(t.Context(), 7, file, time.Now); err == nil {
+		t.Error("it has started")
 	}
 }
 

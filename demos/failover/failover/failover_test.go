@@ -3,7 +3,6 @@ package failover
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +18,7 @@ func open(t testing.TB, path string, peers ...Peer) *Server {
 }
 
 func fresh(t testing.TB, peers ...Peer) *Server {
-	return open(t, filepath.Join(t.TempDir(), "journal"), peers...)
+	return open(t, create(t), peers...)
 }
 
 func holding(t testing.TB, batch Batch, peers ...Peer) *Server {
@@ -46,7 +45,7 @@ func TestTheEpochCountsBeforeTheLength(t *testing.T) {
 }
 
 func TestAFenceSurvivesARestart(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "journal")
+	path := create(t)
 	before := open(t, path)
 	_, err := before.Fence(t.Context(), 2)
 	must(t, errors.Join(err, before.Close()))

@@ -18,6 +18,12 @@ func must(t testing.TB, err error) {
 	}
 }
 
+func create(t testing.TB) string {
+	folder := t.TempDir()
+	must(t, Create(folder))
+	return folder
+}
+
 func open(t testing.TB, folder string) *Acceptor {
 	acceptor, err := OpenAcceptor(folder)
 	must(t, err)
@@ -39,7 +45,7 @@ func silent(ctx context.Context, _ Request) (State, error) {
 func TestTheVoteWithTheHighestBallotIsAdopted(t *testing.T) {
 	for _, rounds := range [][2]uint64{{1, 7}, {7, 1}} {
 		synctest.Test(t, func(t *testing.T) {
-			local, other := open(t, t.TempDir()), open(t, t.TempDir())
+			local, other := open(t, create(t)), open(t, create(t))
 			accept(t, local, rounds[0], fmt.Sprint("from ", rounds[0]))
 			accept(t, other, rounds[1], fmt.Sprint("from ", rounds[1]))
 			p, _ := NewProposer("p", local, []Peer{other.Handle, silent}, time.Second)
@@ -53,7 +59,7 @@ func TestTheVoteWithTheHighestBallotIsAdopted(t *testing.T) {
 
 func TestAMinorityChoosesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, _ := NewProposer("p", open(t, t.TempDir()), []Peer{silent}, time.Second)
+		p, _ := NewProposer("p", open(t, create(t)), []Peer{silent}, time.Second)
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 		defer cancel()
 		if chosen, err := p.Propose(ctx, "x", "A"); !errors.Is(err, context.DeadlineExceeded) {
@@ -64,7 +70,7 @@ func TestAMinorityChoosesNothing(t *testing.T) {
 }
 
 func TestAVoteIsAPromiseThatSurvivesARestart(t *testing.T) {
-	folder := t.TempDir()
+	folder := create(t)
 	before := open(t, folder)
 	accept(t, before, 2, "B")
 	must(t, before.Close())
@@ -74,7 +80,7 @@ func TestAVoteIsAPromiseThatSurvivesARestart(t *testing.T) {
 }
 
 func TestNoBallotIsUsedTwice(t *testing.T) {
-	folder := t.TempDir()
+	folder := create(t)
 	before := open(t, folder)
 	first, _ := before.nextBallot("x", "p", 0)
 	must(t, before.Close())
@@ -85,7 +91,7 @@ func TestNoBallotIsUsedTwice(t *testing.T) {
 }
 
 func TestADamagedAcceptorDoesNotVote(t *testing.T) {
-	a := open(t, t.TempDir())
+	a := open(t, create(t))
 	must(t, os.WriteFile(a.path("x"), nil, 0o600))
 	if state, err := a.Handle(t.Context(), Request{Name: "x", Ballot: Ballot{1, "p"}}); err == nil {
 		t.Fatalf("got %+v", state)
@@ -93,7 +99,7 @@ func TestADamagedAcceptorDoesNotVote(t *testing.T) {
 }
 
 func TestTwoAcceptorsCannotShareAFolder(t *testing.T) {
-	folder := t.TempDir()
+	folder := create(t)
 	first := open(t, folder)
 	if _, err := OpenAcceptor(folder); err == nil {
 		t.Fatal("the folder was opened twice")
@@ -105,7 +111,7 @@ func TestTwoAcceptorsCannotShareAFolder(t *testing.T) {
 }
 
 func TestWhatMightNotReachTheOthersIsRefused(t *testing.T) {
-	local := open(t, t.TempDir())
+	local := open(t, create(t))
 	if _, err := NewProposer("\xff", local, nil, time.Second); err == nil {
 		t.Error("an ID that is not UTF-8 was accepted")
 	}
@@ -117,10 +123,28 @@ func TestWhatMightNotReachTheOthersIsRefused(t *testing.T) {
 	}
 }
 
+func TestAChangedDigitIsNoticed(t *testing.T) {
+	a := open(t, create(t))
+	accept(t, a, 7, "B")
+	content, err := os.ReadFile(a.path("x"))
+	must(t, err)
+	changed := strings.ReplaceAll(string(content), `"round":7`, `"round":3`)
+	must(t, os.WriteFile(a.path("x"), []byte(changed), 0o600))
+	if state, err := a.Handle(t.Context(), Request{"x", Ballot{5, "p"}, true, "A"}); err == nil {
+		t.Fatalf("got %+v", state)
+	}
+}
+
+func TestAnAcceptorThatHasLostItsFolderDoesNotStart(t *testing.T) {
+	if _, err := OpenAcceptor(t.TempDir()); err == nil {
+		t.Fatal("an empty folder was opened")
+	}
+}
+
 // BenchmarkPropose has two acceptors and no network, and so measures mostly the disk.
 func BenchmarkPropose(b *testing.B) {
-	others := []Peer{open(b, b.TempDir()).Handle}
-	p, _ := NewProposer("p", open(b, b.TempDir()), others, time.Minute)
+	others := []Peer{open(b, create(b)).Handle}
+	p, _ := NewProposer("p", open(b, create(b)), others, time.Minute)
 	for i := 0; b.Loop(); i++ {
 		_, err := p.Propose(b.Context(), fmt.Sprint(i), "A")
 		must(b, err)

@@ -92,6 +92,7 @@ func TestQuorumsMustOverlap(t *testing.T) {
 
 func TestAStoreKeepsTheNewestAcrossARestart(t *testing.T) {
 	dir := t.TempDir()
+	must(t, Create(dir))
 	newer := Version{Counter: 2, Value: "b"}
 	for _, offer := range []Version{newer, {Counter: 1, Tie: 9, Value: "a"}, {}} {
 		store, err := Open(dir)
@@ -114,6 +115,7 @@ func TestAValueThatMightNotReachTheOthersIsRefused(t *testing.T) {
 
 func TestTwoStoresCannotShareAFolder(t *testing.T) {
 	dir := t.TempDir()
+	must(t, Create(dir))
 	first, err := Open(dir)
 	must(t, err)
 	if _, err := Open(dir); err == nil {
@@ -122,6 +124,12 @@ func TestTwoStoresCannotShareAFolder(t *testing.T) {
 	must(t, first.Close())
 	if _, err := first.Offer(t.Context(), "k", Version{Counter: 1}); err == nil {
 		t.Fatal("it writes without its lock")
+	}
+}
+
+func TestAStoreThatHasLostItsFolderDoesNotStart(t *testing.T) {
+	if _, err := Open(t.TempDir()); err == nil {
+		t.Fatal("an empty folder was opened")
 	}
 }
 

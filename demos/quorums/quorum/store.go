@@ -22,10 +22,23 @@ type Store struct {
 	broken error    // after a failed write, a file may show a version that is not on the disk
 }
 
-// Open locks the folder, and creates it if its parent exists.
-func Open(dir string) (*Store, error) {
+// marker is a file by which a folder in use differs from an empty volume.
+const marker = "created"
+
+// Create prepares the folder of a replica that has never run, and makes it if its parent exists.
+// Call it when you install the server, and not at each start: one that has lost its folder must
+// not return and count towards quorums without its writes.
+func Create(dir string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return nil, fmt.Errorf("open the store: %w", err)
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, marker), nil, 0o600)
+}
+
+// Open locks a folder that Create has prepared.
+func Open(dir string) (*Store, error) {
+	if _, err := os.Stat(filepath.Join(dir, marker)); err != nil {
+		return nil, fmt.Errorf("%w: initialise the folder only if this node has never run", err)
 	}
 	opened, err := os.Open(dir)
 	if err != nil {

@@ -32,7 +32,9 @@ type Disk struct {
 }
 
 // OpenDisk locks the folder, which it makes if only its parent exists, and reads the State.
-func OpenDisk(folder string) (*Disk, State, error) {
+// Set isNew only for a server's first start. Later, a missing log means that it has lost its disk,
+// and with an empty one it would break its promises.
+func OpenDisk(folder string, isNew bool) (*Disk, State, error) {
 	if err := os.Mkdir(folder, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, State{}, fmt.Errorf("make the folder of the log: %w", err)
 	}
@@ -41,7 +43,7 @@ func OpenDisk(folder string) (*Disk, State, error) {
 		return nil, State{}, fmt.Errorf("open the folder of the log: %w", err)
 	}
 	disk := &Disk{folder: opened, path: filepath.Join(folder, "log")}
-	state, err := disk.load()
+	state, err := disk.load(isNew)
 	if err != nil {
 		_ = disk.Close()
 		return nil, State{}, fmt.Errorf("open %s: %w", disk.path, err)
@@ -49,7 +51,7 @@ func OpenDisk(folder string) (*Disk, State, error) {
 	return disk, state, nil
 }
 
-func (d *Disk) load() (State, error) {
+func (d *Disk) load(isNew bool) (State, error) {
 	if err := syscall.Flock(int(d.folder.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		return State{}, fmt.Errorf("another server may be using it: %w", err)
 	}
@@ -65,6 +67,9 @@ func (d *Disk) load() (State, error) {
 	content, err := os.ReadFile(d.path)
 	if err == nil {
 		state, err = replay(content)
+	}
+	if errors.Is(err, fs.ErrNotExist) && !isNew {
+		return State{}, errors.New("there is no log: start as new only if this server has never run")
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return State{}, err

@@ -36,7 +36,7 @@ func (c *counter) Snapshot() (json.RawMessage, error) { return json.Marshal(c.co
 func (c *counter) Restore(data json.RawMessage) error { return json.Unmarshal(data, &c.count) }
 
 func open(t testing.TB, folder, self string, members []string, client *http.Client) *Node {
-	disk, saved, err := OpenDisk(folder)
+	disk, saved, err := OpenDisk(folder, true)
 	must(t, err)
 	t.Cleanup(func() { disk.Close() })
 	disk.UnsafeNoSync = true // These tests cut no power.
@@ -220,6 +220,18 @@ func TestACommandThatCouldBlockABatchIsRefused(t *testing.T) {
 	_, err := n.Propose(t.Context(), strings.Repeat("x", MaxCommand))
 	if !errors.Is(err, ErrTooLarge) || n.log.last().Command != nil {
 		t.Fatalf("got %v, and the log ends at %d", err, n.log.last().Index)
+	}
+}
+
+func TestAServerThatHasLostItsLogDoesNotStart(t *testing.T) {
+	folder := t.TempDir()
+	if _, _, err := OpenDisk(folder, false); err == nil {
+		t.Fatal("an empty folder was opened")
+	}
+	for _, isNew := range []bool{true, false} {
+		disk, _, err := OpenDisk(folder, isNew)
+		must(t, err)
+		must(t, disk.Close())
 	}
 }
 

@@ -18,9 +18,22 @@ type journal[T any] struct {
 	broken error // after a failed write, nobody knows what the disk has
 }
 
+// Create makes the file of a server that has never run. Call it when you install the server, and
+// not at each start: one that has lost its file must not return as if it had confirmed nothing.
+func Create(path string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return fmt.Errorf("create the journal: %w", err)
+	}
+	return file.Close()
+}
+
 // openJournal locks the file, and calls apply for each change that it has.
 func openJournal[T any](path string, apply func(T)) (*journal[T], error) {
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0o600)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, fmt.Errorf("%w: initialise it only if this server has never run", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("open the journal: %w", err)
 	}

@@ -3,7 +3,6 @@ package replog
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -25,8 +24,8 @@ func (c *cluster) isCut(name string) bool {
 }
 
 func start(t testing.TB, tick time.Duration) *cluster {
-	dir, names := t.TempDir(), []string{"b1", "b2", "b3"}
-	controller, err := OpenController(filepath.Join(dir, "controller"), names, 4*tick)
+	names := []string{"b1", "b2", "b3"}
+	controller, err := OpenController(create(t), names, 4*tick)
 	must(t, err)
 	t.Cleanup(func() { controller.Close() })
 	c := &cluster{brokers: map[string]*Broker{}}
@@ -47,7 +46,7 @@ func start(t testing.TB, tick time.Duration) *cluster {
 		return batch, err
 	}
 	for _, name := range names {
-		broker, err := Open(filepath.Join(dir, name), Config{name, 2, tick, heartbeat, fetch})
+		broker, err := Open(create(t), Config{name, 2, tick, heartbeat, fetch})
 		must(t, err)
 		t.Cleanup(func() { broker.Close() })
 		c.brokers[name] = broker
@@ -129,7 +128,7 @@ func TestAFormerLeaderCutsOffItsTailAndOffsetsSurvive(t *testing.T) {
 
 func TestTheControllerIgnoresLateRequestsAndElectsOnlyFromTheISR(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		path := filepath.Join(t.TempDir(), "controller")
+		path := create(t)
 		c, err := OpenController(path, []string{"b1", "b2"}, time.Second)
 		must(t, err)
 		defer c.Close()
@@ -174,7 +173,7 @@ func TestABatchIsLimitedInBytes(t *testing.T) {
 
 func TestABrokerThatIsNamedTwiceOrNotAtAllIsRefused(t *testing.T) {
 	for _, brokers := range [][]string{{"b1", "b1"}, {"", "b1"}} {
-		path := filepath.Join(t.TempDir(), "controller")
+		path := create(t)
 		if _, err := OpenController(path, brokers, time.Second); err == nil {
 			t.Errorf("%q were accepted", brokers)
 		}

@@ -11,13 +11,14 @@ import (
 
 const (
 	retryPause = 20 * time.Millisecond
-	// maxRedirects ends the circles in which servers with different founders send a client.
+	// maxRedirects ends a circle of redirects between servers that disagree.
 	maxRedirects = 100
 )
 
 // A Client remembers the owner of each slot, and learns of moves from redirects.
 type Client struct {
-	Seeds []string // whom to ask about a slot whose owner is not known
+	Founders []string // as in the servers' Config
+	Seeds    []string // whom to ask about a slot whose owner is not known
 	// Call calls Do on a server.
 	Call func(ctx context.Context, server string, request Request) (Reply, error)
 
@@ -33,6 +34,7 @@ func (c *Client) Do(ctx context.Context, request Request) (string, error) {
 	if err := request.validate(); err != nil {
 		return "", err
 	}
+	request.Founders = c.Founders
 	slot := SlotOf(request.Key)
 	redirects := 0
 	for ctx.Err() == nil {

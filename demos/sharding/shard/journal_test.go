@@ -14,8 +14,26 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func TestAJournalDropsATornEndButRefusesOtherDamage(t *testing.T) {
+// create returns the path of a new journal.
+func create(t testing.TB) string {
 	path := filepath.Join(t.TempDir(), "journal")
+	must(t, Create(path))
+	return path
+}
+
+func TestALostJournalIsNotBegunAgain(t *testing.T) {
+	path := create(t)
+	if Create(path) == nil {
+		t.Error("a journal was created twice")
+	}
+	must(t, os.Remove(path))
+	if _, err := openJournal(path, func(int) {}); err == nil {
+		t.Error("a missing journal was opened")
+	}
+}
+
+func TestAJournalDropsATornEndButRefusesOtherDamage(t *testing.T) {
+	path := create(t)
 	one, two := frame([]byte("1")), frame([]byte("2"))
 	must(t, os.WriteFile(path, slices.Concat(one, two[:len(two)-1]), 0o600))
 	var got []int
@@ -35,7 +53,7 @@ func TestAJournalDropsATornEndButRefusesOtherDamage(t *testing.T) {
 }
 
 func TestAJournalHasOneUser(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "journal")
+	path := create(t)
 	first, err := openJournal(path, func(int) {})
 	must(t, err)
 	defer first.file.Close()

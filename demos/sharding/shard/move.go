@@ -12,8 +12,9 @@ import (
 // A Handover gives a slot to its next owner. It carries the plan, or else a server with an older
 // plan would send the slot straight back.
 type Handover struct {
-	Slot Slot
-	Plan Plan
+	Slot     Slot
+	Plan     Plan
+	Founders []string
 }
 
 // Status says how far a server has got with its plan.
@@ -56,6 +57,9 @@ func (s *Server) mustMove(slot Slot) bool {
 
 // Receive takes over a slot. A repeated handover must not undo the writes since the first.
 func (s *Server) Receive(_ context.Context, handover Handover) error {
+	if err := s.checkFounders(handover.Founders); err != nil {
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	slot := handover.Slot
@@ -115,7 +119,7 @@ func (s *Server) giveUp() (handover Handover, ok bool, err error) {
 			return Handover{}, false, err
 		}
 	}
-	handover = Handover{s.slots[number], s.plan}
+	handover = Handover{s.slots[number], s.plan, s.config.Founders}
 	handover.Slot.Data = maps.Clone(handover.Slot.Data)
 	return handover, true, nil
 }

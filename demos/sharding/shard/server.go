@@ -17,6 +17,8 @@ var ErrRefused = errors.New("refused")
 type Request struct {
 	Key   string
 	Value *string `json:",omitempty"`
+	// A server with other founders refuses the request. A Client sets them.
+	Founders []string `json:",omitempty"`
 }
 
 // validate refuses bytes that JSON would replace, in a message or in the journal.
@@ -96,7 +98,7 @@ type Server struct {
 
 	mu      sync.Mutex
 	journal *journal[change]
-	origin  string // the name and the founders with which the journal was begun
+	origin  string // the name, the founders and the slots with which the journal was begun
 	slots   [Slots]Slot
 	plan    Plan
 	targets [Slots]string // who should own each slot under the plan
@@ -111,6 +113,7 @@ func Open(path string, config Config) (s *Server, err error) {
 	if err := founders.validate(); err != nil {
 		return nil, fmt.Errorf("the founders: %w", err)
 	}
+	config.Founders = founders.Servers
 	s = &Server{config: config}
 	s.apply(change{Plan: &founders})
 	for number, owner := range s.targets {
@@ -119,8 +122,9 @@ func Open(path string, config Config) (s *Server, err error) {
 	if s.journal, err = openJournal(path, s.apply); err != nil {
 		return nil, err
 	}
-	// With another name or other founders, slots would change their owners without their data.
-	origin := fmt.Sprintf("%q with the founders %q", config.Name, founders.Servers)
+	// If any of these changed, keys would get other owners without their data.
+	origin := fmt.Sprintf("%q with the founders %q and %d slots",
+		config.Name, config.Founders, Slots)
 	if s.origin == "" {
 		err = s.save(change{Origin: origin})
 	} else if s.origin != origin {
@@ -144,6 +148,9 @@ func (s *Server) Do(_ context.Context, request Request) (Reply, error) {
 	if err := request.validate(); err != nil {
 		return Reply{}, err
 	}
+	if err := s.checkFounders(request.Founders); err != nil {
+		return Reply{}, err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	slot := &s.slots[SlotOf(request.Key)]
@@ -157,11 +164,21 @@ func (s *Server) Do(_ context.Context, request Request) (Reply, error) {
 		if slot.sizeAfter(request) > MaxSlotBytes {
 			return Reply{}, fmt.Errorf("%w: slot %d is full", ErrRefused, slot.Number)
 		}
-		if err := s.save(change{Write: &request}); err != nil {
+		write := Request{Key: request.Key, Value: request.Value}
+		if err := s.save(change{Write: &write}); err != nil {
 			return Reply{}, err
 		}
 	}
 	return Reply{Value: slot.Data[request.Key]}, nil
+}
+
+// checkFounders finds a server that was installed with a wrong list. It takes the slots of others
+// for its own, so that two servers would have different values for one key.
+func (s *Server) checkFounders(theirs []string) error {
+	if ours := s.config.Founders; !slices.Equal(ours, slices.Sorted(slices.Values(theirs))) {
+		return fmt.Errorf("%w: the founders here are %q, and not %q", ErrRefused, ours, theirs)
+	}
+	return nil
 }
 
 func (s *Server) save(c change) error {

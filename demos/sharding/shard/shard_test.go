@@ -3,7 +3,6 @@ package shard
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -26,8 +25,10 @@ func TestANewServerTakesOnlyItsShare(t *testing.T) {
 	}
 }
 
+var onlyA = []string{"A"}
+
 func TestAMoveSurvivesALostAnswerAndARestart(t *testing.T) {
-	ctx, dir := t.Context(), t.TempDir()
+	ctx, paths := t.Context(), map[string]string{"A": create(t), "B": create(t)}
 	servers := map[string]*Server{}
 	lost := errors.New("the answer is lost")
 	open := func(name string) {
@@ -35,7 +36,7 @@ func TestAMoveSurvivesALostAnswerAndARestart(t *testing.T) {
 			return errors.Join(servers[to].Receive(ctx, handover), lost)
 		}
 		config := Config{Name: name, Founders: []string{"A"}, Send: send}
-		s, err := Open(filepath.Join(dir, name), config)
+		s, err := Open(paths[name], config)
 		must(t, err)
 		t.Cleanup(func() { s.Close() })
 		servers[name] = s
@@ -47,7 +48,8 @@ func TestAMoveSurvivesALostAnswerAndARestart(t *testing.T) {
 	giveToB := func() { servers["A"].targets[SlotOf(key)] = "B" }
 	expect := func(server string, value *string, want Reply) {
 		t.Helper()
-		if got, err := servers[server].Do(ctx, Request{key, value}); err != nil || got != want {
+		got, err := servers[server].Do(ctx, Request{key, value, onlyA})
+		if err != nil || got != want {
 			t.Fatalf("%s answers %+v, %v", server, got, err)
 		}
 	}
@@ -100,11 +102,11 @@ func openAlone(t *testing.T, path, name string, founders ...string) (*Server, er
 }
 
 func TestARequestThatJSONWouldChangeIsRefused(t *testing.T) {
-	s, err := openAlone(t, filepath.Join(t.TempDir(), "A"), "A", "A")
+	s, err := openAlone(t, create(t), "A", "A")
 	must(t, err)
 	agree := func(context.Context, string, Request) (Reply, error) { return Reply{}, nil }
 	client := Client{Seeds: []string{"A"}, Call: agree}
-	for _, request := range []Request{{"\xff", nil}, {"cart", new("\xff")}} {
+	for _, request := range []Request{{"\xff", nil, onlyA}, {"cart", new("\xff"), onlyA}} {
 		_, serverErr := s.Do(t.Context(), request)
 		if _, err := client.Do(t.Context(), request); err == nil || serverErr == nil {
 			t.Errorf("for %q the client says %v, and the server %v", request.Key, err, serverErr)
@@ -113,25 +115,25 @@ func TestARequestThatJSONWouldChangeIsRefused(t *testing.T) {
 }
 
 func TestASlotStaysSmallEnoughToMove(t *testing.T) {
-	s, err := openAlone(t, filepath.Join(t.TempDir(), "A"), "A", "A")
+	s, err := openAlone(t, create(t), "A", "A")
 	must(t, err)
 	large := strings.Repeat("x", MaxSlotBytes*2/3)
 	// To replace a value takes no more room.
 	for range 2 {
-		_, err := s.Do(t.Context(), Request{"cart", &large})
+		_, err := s.Do(t.Context(), Request{"cart", &large, onlyA})
 		must(t, err)
 	}
 	neighbour := "cart+"
 	for SlotOf(neighbour) != SlotOf("cart") {
 		neighbour += "+"
 	}
-	if _, err := s.Do(t.Context(), Request{neighbour, &large}); !errors.Is(err, ErrRefused) {
+	if _, err := s.Do(t.Context(), Request{neighbour, &large, onlyA}); !errors.Is(err, ErrRefused) {
 		t.Fatal("the slot has grown beyond its limit")
 	}
 }
 
 func TestAServerWithoutANameGetsNoSlots(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "A")
+	path := create(t)
 	if _, err := openAlone(t, path, "A", "A", ""); err == nil {
 		t.Fatal("it was accepted as a founder")
 	}
@@ -143,7 +145,7 @@ func TestAServerWithoutANameGetsNoSlots(t *testing.T) {
 }
 
 func TestAFileKeepsItsNameAndItsFounders(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "A")
+	path := create(t)
 	s, err := openAlone(t, path, "A", "A", "B")
 	must(t, err)
 	must(t, s.Close())
@@ -172,13 +174,36 @@ func TestAClientLeavesACircleOfRedirects(t *testing.T) {
 }
 
 func TestNoMoveBeginsAfterTheContextHasEnded(t *testing.T) {
-	s, err := openAlone(t, filepath.Join(t.TempDir(), "A"), "A", "A")
+	s, err := openAlone(t, create(t), "A", "A")
 	must(t, err)
 	s.targets[SlotOf("cart")] = "B"
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := s.Rebalance(ctx, time.Minute); err == nil || s.slots[SlotOf("cart")].IsMoving {
 		t.Fatalf("got %v, and %+v", err, s.slots[SlotOf("cart")])
+	}
+}
+
+func TestAServerWithOtherFoundersTakesNeitherWritesNorSlots(t *testing.T) {
+	s, err := openAlone(t, create(t), "B", "B")
+	must(t, err)
+	call := func(ctx context.Context, _ string, r Request) (Reply, error) { return s.Do(ctx, r) }
+	client := Client{Founders: onlyA, Seeds: []string{"B"}, Call: call}
+	_, writeErr := client.Do(t.Context(), Request{Key: "cart", Value: new("mug")})
+	moveErr := s.Receive(t.Context(), Handover{Slot: Slot{Epoch: 1, Owner: "B"}, Founders: onlyA})
+	if !errors.Is(writeErr, ErrRefused) || !errors.Is(moveErr, ErrRefused) {
+		t.Fatalf("got %v and %v", writeErr, moveErr)
+	}
+}
+
+func TestAJournalOfAnotherNumberOfSlotsIsRefused(t *testing.T) {
+	path := create(t)
+	s, err := openAlone(t, path, "A", "A")
+	must(t, err)
+	must(t, s.save(change{Origin: strings.Replace(s.origin, strconv.Itoa(Slots), "7", 1)}))
+	must(t, s.Close())
+	if _, err := openAlone(t, path, "A", "A"); err == nil {
+		t.Fatal("it was opened")
 	}
 }
 
