@@ -48,7 +48,11 @@ func cloudRoutes(twin *shadow.Twin[int]) http.Handler {
 		if err != nil {
 			return nil, err
 		}
-		return twin.Report(report)
+		command, err := twin.Report(report)
+		if errors.Is(err, shadow.ErrOtherDevice) {
+			return nil, kit.Status(http.StatusConflict, "%v", err)
+		}
+		return command, err
 	}))
 	return mux
 }

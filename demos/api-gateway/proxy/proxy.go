@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httputil"
+	"net/url"
 	"reflect"
 	"slices"
 	"strconv"
@@ -60,6 +61,11 @@ func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// ServeMux does not resolve "%2e%2e", but a backend may, and then serves a path of no route.
 	if strings.Contains(r.URL.Path+"/", "/../") {
 		http.Error(w, `a path must not contain ".."`, http.StatusBadRequest)
+		return
+	}
+	// ReverseProxy drops what Go cannot parse, and DELETE /orders?ids=1;2 would lose its filter.
+	if _, err := url.ParseQuery(r.URL.RawQuery); err != nil {
+		http.Error(w, "the query is not valid: "+err.Error(), http.StatusBadRequest)
 		return
 	}
 	current := p.table.Load()

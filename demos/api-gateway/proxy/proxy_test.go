@@ -189,6 +189,14 @@ func TestAPathCannotLeaveItsRoute(t *testing.T) {
 	f.expect(t, httptest.NewRequest("GET", "/prices/1..9", nil), 200, "fast")
 }
 
+func TestAQueryArrivesWholeOrNotAtAll(t *testing.T) {
+	f := newFixture(t, "fast", "fast")
+	for _, query := range []string{"ids=1;2", "discount=10%"} {
+		f.expect(t, httptest.NewRequest("DELETE", "/prices/?"+query, nil), 400, "")
+	}
+	f.expect(t, httptest.NewRequest("DELETE", "/prices/?ids=1%3B2", nil), 200, "fast")
+}
+
 func BenchmarkForward(b *testing.B) {
 	f := newFixture(b, "fast", "fast")
 	r := request("GET")

@@ -2,6 +2,7 @@ package shadow
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"log/slog"
 	"time"
@@ -41,6 +42,7 @@ func (d *Device[T]) Apply(command Desired[T]) error {
 	next := d.state
 	next.Version++
 	next.Handled = command.Version
+	next.Command = command.ID
 	next.Cancelled = command.ByHand != d.state.ByHand
 	if !next.Cancelled {
 		next.Value = command.Value
@@ -50,11 +52,27 @@ func (d *Device[T]) Apply(command Desired[T]) error {
 
 // Sync exchanges whole states, so it needs no special case for the time after an outage.
 func (d *Device[T]) Sync(ctx context.Context, exchange Exchange[T]) error {
+	if err := d.ensureID(); err != nil {
+		return err
+	}
 	command, err := exchange(ctx, d.State())
 	if err != nil {
 		return fmt.Errorf("reach the twin: %w", err)
 	}
 	return d.Apply(command)
+}
+
+// ensureID names a new device, and saves the name before the twin hears of it.
+func (d *Device[T]) ensureID() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.state.Device != "" {
+		return nil
+	}
+	next := d.state
+	next.Device = rand.Text()
+	next.Version++
+	return d.commit(next)
 }
 
 // Run syncs after each interval, until ctx ends.

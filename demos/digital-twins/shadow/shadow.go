@@ -5,6 +5,7 @@
 package shadow
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"sync"
@@ -13,20 +14,26 @@ import (
 // ErrConflict means that another command has come first. Read the shadow, and decide again.
 var ErrConflict = errors.New("the version is not the next one")
 
+// ErrOtherDevice means that the device was replaced, or has lost its state. It needs a new twin.
+var ErrOtherDevice = errors.New("the twin belongs to another device")
+
 // Desired is a command of the app. It names a state, such as 25 degrees, and not a change.
 type Desired[T any] struct {
-	Value   T     `json:"value"`
-	Version int64 `json:"version"`
-	ByHand  int64 `json:"by_hand"` // Reported.ByHand, as the app saw it
+	Value   T      `json:"value"`
+	Version int64  `json:"version"`
+	ByHand  int64  `json:"by_hand"` // Reported.ByHand, as the app saw it
+	ID      string `json:"id"`      // is set by the twin, since a restored one uses versions again
 }
 
 // Reported is the state of the device.
 type Reported[T any] struct {
-	Value     T     `json:"value"`
-	Version   int64 `json:"version"`
-	ByHand    int64 `json:"by_hand"`   // counts the changes that were made on the device itself
-	Handled   int64 `json:"handled"`   // the version of the last command that the device has seen
-	Cancelled bool  `json:"cancelled"` // whether a change by hand had overtaken that command
+	Device    string `json:"device"` // is random, and is lost together with the versions
+	Value     T      `json:"value"`
+	Version   int64  `json:"version"`
+	ByHand    int64  `json:"by_hand"`   // counts the changes that were made on the device itself
+	Handled   int64  `json:"handled"`   // the version of the last command that the device has seen
+	Command   string `json:"command"`   // the ID of that command
+	Cancelled bool   `json:"cancelled"` // whether the last command was overtaken, and not obeyed
 }
 
 // A Shadow is the document in the cloud. A command is pending while its version is above Handled.
@@ -50,6 +57,7 @@ func (t *Twin[T]) Desire(command Desired[T]) error {
 	if command.Version != t.state.Desired.Version+1 {
 		return ErrConflict
 	}
+	command.ID = rand.Text()
 	return t.commit(Shadow[T]{command, t.state.Reported})
 }
 
@@ -57,10 +65,17 @@ func (t *Twin[T]) Desire(command Desired[T]) error {
 func (t *Twin[T]) Report(report Reported[T]) (command Desired[T], err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	// A device that counts from the start again would have all its reports taken for late ones.
+	if known := t.state.Reported.Device; known != "" && known != report.Device {
+		return Desired[T]{}, ErrOtherDevice
+	}
 	if report.Version > t.state.Reported.Version {
 		next := Shadow[T]{t.state.Desired, report}
 		// A twin that was restored from a backup must number its next command above those that
-		// the device has seen, or the device would ignore it.
+		// the device has seen. The device ignores one that was given before, so tell the app.
+		if report.Handled >= next.Desired.Version && report.Command != next.Desired.ID {
+			next.Reported.Cancelled = true
+		}
 		next.Desired.Version = max(next.Desired.Version, report.Handled)
 		err = t.commit(next)
 	}

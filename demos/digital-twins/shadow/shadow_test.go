@@ -85,6 +85,33 @@ func TestATwinFromABackupCanCommandItsDevice(t *testing.T) {
 	}
 }
 
+func sync(device *shadow.Device[int], twin *shadow.Twin[int]) error {
+	return device.Sync(context.Background(), func(_ context.Context, r reported) (desired, error) {
+		return twin.Report(r)
+	})
+}
+
+func TestACommandThatARestoredTwinNumbersTooLowShowsAsCancelled(t *testing.T) {
+	device := shadow.NewDevice(reported{}, discard)
+	for _, value := range []int{21, 25} {
+		twin := shadow.NewTwin(shadow.Shadow[int]{}, discard)
+		err := twin.Desire(desired{Value: value, Version: 1})
+		err = errors.Join(err, sync(device, twin), sync(device, twin))
+		if got := twin.State().Reported; err != nil || got.Cancelled != (got.Value != value) {
+			t.Fatalf("after asking for %d: %+v, error %v", value, got, err)
+		}
+	}
+}
+
+func TestADeviceThatHasLostItsStateIsRefused(t *testing.T) {
+	twin := shadow.NewTwin(shadow.Shadow[int]{}, discard)
+	first := sync(shadow.NewDevice(reported{Version: 9}, discard), twin)
+	second := sync(shadow.NewDevice(reported{}, discard), twin)
+	if first != nil || !errors.Is(second, shadow.ErrOtherDevice) {
+		t.Fatalf("got %v and %v", first, second)
+	}
+}
+
 func BenchmarkApply(b *testing.B) {
 	device := shadow.NewDevice(reported{}, discard)
 	for version := int64(1); b.Loop(); version++ {
