@@ -306,7 +306,6 @@ test('an edit in another tab replaces no work', async (t) => {
   await other.reload();
   await press(other, 'Add a service');
   await box(other, 'theirs').waitFor();
-  await other.getByText('Your own system stays saved').waitFor();
   const later = await page.context().newPage();
   await later.goto(`${server.url}architecture.html`);
   await box(later, 'app').waitFor();
@@ -328,16 +327,16 @@ test('a system that the example has replaced can be opened after a reload', asyn
   }
   await page.reload();
   await page.locator('#new').click();
-  await page.locator('#earlier button').click();
+  await page.locator('#earlier button', { hasText: 'app' }).click();
   assert.equal(await textOf(page), mine);
 });
 
 test('a system that the browser refuses to keep is replaced only if the reader agrees', async (t) => {
   const page = await open(t, 'architecture.html');
   await page.locator('#blank').click();
+  await page.evaluate(() => { Storage.prototype.setItem = () => { throw new Error('full'); }; });
   await press(page, 'Add a service');
   const mine = await textOf(page);
-  await page.evaluate(() => { Storage.prototype.setItem = () => { throw new Error('full'); }; });
   await page.locator('#new').click();
   page.once('dialog', (dialog) => dialog.dismiss());
   await page.locator('#example').click();

@@ -32,6 +32,6 @@ test('a visitor fails, is refused a shortcut, solves a challenge, and finds it s
   await page.reload();
   await page.locator('option:checked', { hasText: 'solved' }).waitFor({ state: 'attached' });
   await page.locator('.cm-content', { hasText: '600ms..1s' }).waitFor();
-  assert.equal(await page.evaluate(() => localStorage.getItem('faultlab-playground')), null, 'the other work is untouched');
+  assert.equal(await page.evaluate(() => Object.keys(localStorage).some((key) => key.startsWith('faultlab-playground'))), false, 'the other work is untouched');
   assert.deepEqual(errors, []);
 });

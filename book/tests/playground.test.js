@@ -141,7 +141,7 @@ test('the editor completes a key, shows a mistake below its line, and undoes', a
   await page.getByRole('option', { name: 'nodes' }).click();
   await page.keyboard.type('0');
   await page.locator('.verdict', { hasText: /^Line 5: .*nodes/ }).waitFor();
-  assert.match(await page.locator('.cm-content .mistake').textContent(), /nodes/);
+  assert.match(await page.locator('.cm-content .mistake').getAttribute('data-note'), /nodes/);
   await page.keyboard.press('Backspace');
   await page.keyboard.type('3');
   await ran(page, /nodes = 3/);
@@ -165,7 +165,7 @@ test('a link is a stranger\'s input', async (t) => {
   await page.locator('.mistake, .notice', { hasText: 'process' }).first().waitFor();
   await go(linkTo('title = "Bad"\npattern = "raft"\nduration = "900h"\nlimits.events = 100000000000\n'));
   await notice(page, /stopped|seconds|memory/);
-  assert.equal(await page.evaluate(() => localStorage.getItem('faultlab-playground')), null, 'links do not replace the reader\'s own text');
+  assert.equal(await page.evaluate(() => localStorage.length), 0, 'a link that is only looked at is not kept');
 });
 
 test('a link that is cut anywhere is damaged', async () => {

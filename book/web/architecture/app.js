@@ -5,14 +5,15 @@ import { acceptFiles } from '../playground/files.js';
 import { BadLink, readLink } from '../playground/link.js';
 import { Notices } from '../playground/notices.js';
 import { WORDS } from '../playground/strings.js';
-import { button, html, set } from '../shell/explorer.js';
+import { Draft } from '../shell/draft.js';
+import { Earlier } from '../shell/earlier.js';
+import { html, set } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { followTheme } from '../shell/theme.js';
 import { Refusal, Simulator, scenarioText } from '../simulator/client.js';
 import { Analysis } from './analysis.js';
 import { capacity, replay, share } from './dialogs.js';
 import { refill, showOnce } from './dom.js';
-import { earlierTexts, firstText, leaveLink, save, setAside } from './draft.js';
 import { Drawing } from './drawing.js';
 import { addService, connect, freeName, rename } from './edits.js';
 import { BLANK, EXAMPLE } from './examples.js';
@@ -59,6 +60,8 @@ export class Architecture {
   /** It does what must not wait for a ranking. */
   #second = new Simulator();
   notices = new Notices();
+  #draft = new Draft('faultlab-architecture');
+  #earlier = new Earlier(this.#draft.name, (text) => this.attempt(() => this.open(text)), labelOf);
   /** Missing while the text is no TOML. @type {System | undefined} */
   system;
   /** @type {Selection | undefined} */
@@ -83,6 +86,7 @@ export class Architecture {
     /** @type {RankingView} */
     this.ranking = new RankingView(this, part('ranking'));
     part('notices').append(this.notices.element);
+    part('earlier').append(set(this.#earlier.element, { open: '' }));
     const opener = acceptFiles(this, (imported) => this.#imported(imported));
     const actions = {
       theme: followTheme((dark) => { this.#dark = dark; }),
@@ -90,7 +94,7 @@ export class Architecture {
       example: () => this.attempt(() => this.open(EXAMPLE)),
       blank: () => this.attempt(() => this.open(BLANK).then(() => this.select({ from: 'app' }))),
       new: () => this.#showStart(true),
-      resume: () => this.#showStart(false),
+      resume: () => this.attempt(() => this.#resume()),
       undo: () => this.editor.undo(),
       redo: () => this.editor.redo(),
       share: () => this.attempt(() => share(this.editor.text, this.#lasts.value)),
@@ -119,7 +123,7 @@ export class Architecture {
     this.simulator.prepare('services').catch(() => {});
     const linked = await this.#linkedText().catch((error) => (error instanceof BadLink ? this.notices.show('wrong', WORDS.link[error.reason]) : this.notices.refuse(error)));
     this.#isStarting = true;
-    this.editor.begin(firstText(linked ?? undefined));
+    this.editor.begin(linked && this.#draft.open(linked, 'link') ? linked : this.#draft.first ?? '');
     this.#isStarting = false;
     this.#follow(0);
     this.showText(this.services <= MOST_BESIDE_TEXT);
@@ -140,19 +144,19 @@ export class Architecture {
 
   /** Shows another system. Undo brings the last one back. @param {string} text */
   async open(text) {
-    const aside = setAside(this.editor.text, text);
-    if (aside === 'refused' && !window.confirm(t`This browser has refused to keep a copy of your system. Replace it all the same? Undo can bring it back until you leave the page.`)) {
-      throw new Refusal('stopped', '');
-    }
+    if (!this.#draft.open(text, [BLANK, EXAMPLE].includes(text) ? 'sample' : 'own')) throw new Refusal('stopped', '');
     this.notices.clear();
     this.select(undefined);
-    // The new system is the reader's own. It takes the place of the saved one, so Undo must lead to that.
-    const saved = leaveLink();
-    if (saved !== undefined) this.editor.replace(saved, false);
     this.editor.replace(text, false);
-    if (aside === 'kept') this.notices.show('plain', t`The system that was here is kept under “New or open”.`);
     this.#showStart(this.editor.text.trim() === '');
+    if (!this.#earlier.element.hidden && this.notices.element.hidden) this.notices.show('plain', t`Your earlier systems are under “New or open”.`);
     this.showText(this.services <= MOST_BESIDE_TEXT);
+  }
+
+  async #resume() {
+    const { displaced } = this.#draft;
+    if (displaced) await this.open(displaced);
+    else this.#showStart(false);
   }
 
   /** @param {boolean} isShown */
@@ -279,8 +283,7 @@ export class Architecture {
     // A reload must show the edits, and not the link again.
     if (location.hash) history.replaceState(null, '', location.pathname + location.search);
     this.notices.clear();
-    const warning = save(this.editor.text);
-    if (warning) this.notices.show('doubt', warning);
+    if (!this.#draft.save(this.editor.text)) this.notices.show('doubt', WORDS.notSaved);
     this.#follow(typed ? DELAY.typing : DELAY.edit);
   }
 
@@ -327,15 +330,10 @@ export class Architecture {
     const hadFocus = part(isShown ? 'tools' : 'start').contains(document.activeElement);
     part('start').hidden = !isShown;
     part('resume').hidden = this.editor.text.trim() === '';
-    if (isShown) this.#showEarlier();
+    // If “Back to my system” leaves a link's system, the list leads back to that.
+    this.#earlier.show(this.#draft.displaced ? '' : this.editor.text);
     for (const id of ['work', 'tools']) part(id).hidden = isShown;
     if (hadFocus) part(isShown ? 'choose' : 'add').focus({ preventScroll: true });
-  }
-
-  #showEarlier() {
-    const texts = earlierTexts().filter((text) => text !== this.editor.text);
-    const buttons = texts.map((text) => button(labelOf(text), { class: 'button' }, () => this.attempt(() => this.open(text))));
-    part('earlier').replaceChildren(...(buttons.length > 0 ? [html('p', {}, t`Your earlier systems:`), ...buttons] : []));
   }
 
   #showForm() {

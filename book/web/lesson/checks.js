@@ -4,7 +4,7 @@ import { recognised, t } from '../shell/language.js';
 import { Refusal } from '../simulator/refusal.js';
 import { markLinks } from './marks.js';
 import { button, columns, prose, reasonOf } from './parts.js';
-import { note, standingOf } from './store.js';
+import { note, standingOf } from './progress.js';
 
 /** @import { Failure, Lab, Lesson, Scene } from './lab.js' */
 

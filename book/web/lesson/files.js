@@ -1,9 +1,11 @@
 // The reader's files of a lesson: one, or those of the lessons that it is made of. Each edit is kept at once.
 import { element } from '../figures/dom.js';
+import { Draft } from '../shell/draft.js';
+import { Earlier } from '../shell/earlier.js';
 import { t } from '../shell/language.js';
 import { Editor } from './editor.js';
 import { button } from './parts.js';
-import { answerKey, answerTo, keepAnswer } from './store.js';
+import { answerKey } from './progress.js';
 
 export class Files {
   #status = element('small', { role: 'status' });
@@ -12,17 +14,30 @@ export class Files {
   constructor(exercises, { onChange, onCheck }) {
     this.all = exercises.map((exercise, place) => {
       const file = `${exercise.name}.js`;
+      const draft = new Draft(answerKey(exercise.name));
+      let isFollowing = false;
       const keep = (/** @type {string} */ text) => {
-        this.#status.textContent = keepAnswer(exercise.name, text) ? t`Saved in this browser` : t`This browser does not save your answer`;
+        if (!isFollowing) this.#status.textContent = draft.save(text) ? t`Saved in this browser` : t`This browser does not save your answer`;
+        earlier.show(text);
         onChange();
       };
-      const editor = new Editor(file, answerTo(exercise.name) ?? exercise.stub, { onChange: keep, onCheck });
-      return { ...exercise, file, editor, tab: button(file, () => this.show(place), 'lab-tab') };
+      const editor = new Editor(file, draft.newest ?? exercise.stub, { onChange: keep, onCheck });
+      const open = (/** @type {string} */ text) => draft.open(text, text === exercise.stub ? 'sample' : 'own') && editor.replace(text);
+      const earlier = new Earlier(draft.name, open);
+      earlier.show(editor.text);
+      // Another tab may have the same answer open. What this tab has typed stays among the earlier texts.
+      addEventListener('storage', () => {
+        const text = draft.newest ?? editor.text;
+        isFollowing = true;
+        if (text !== editor.text) open(text);
+        isFollowing = false;
+      });
+      return { ...exercise, file, editor, earlier, open, tab: button(file, () => this.show(place), 'lab-tab') };
     });
     this.shown = this.all[0];
     this.element = element('div', {},
-      element('div', { className: 'lab-files' }, ...this.all.map(({ tab }) => tab), this.#status, button(t`Reset`, () => this.#reset(), 'lab-quiet')),
-      ...this.all.map(({ editor }) => element('div', {}, editor.view.dom)));
+      element('div', { className: 'lab-files' }, ...this.all.map(({ tab }) => tab), this.#status, button(t`Reset`, () => this.shown.open(this.shown.stub), 'lab-quiet')),
+      ...this.all.map(({ editor, earlier }) => element('div', {}, editor.view.dom, earlier.element)));
     this.show(0);
     const observer = new IntersectionObserver((entries) => {
       for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
@@ -31,10 +46,6 @@ export class Files {
       }
     }, { threshold: 0.2 });
     for (const { editor } of this.all) observer.observe(editor.view.dom);
-    // Another tab may have the same answer open.
-    addEventListener('storage', ({ key, newValue }) => {
-      if (newValue !== null) this.all.find(({ name }) => answerKey(name) === key)?.editor.replace(newValue);
-    });
   }
 
   /** @returns {import('./lab.js').Answers} */
@@ -59,9 +70,5 @@ export class Files {
     this.show(place);
     this.shown.editor.blame(Number(line));
     return true;
-  }
-
-  #reset() {
-    if (confirm(t`Put ${this.shown.file} back as it was? Undo in the editor restores your answer until you leave the page.`)) this.shown.editor.replace(this.shown.stub);
   }
 }

@@ -1,7 +1,8 @@
 // The reader's progress in the contents and on the course's overview.
 import { element } from '../figures/dom.js';
+import { versionsOf } from '../shell/draft.js';
 import { t } from '../shell/language.js';
-import { answerTo, standingOf } from './store.js';
+import { answerKey, standingOf } from './progress.js';
 
 /** @type {Record<string, string>} */
 const STATES = { passed: t`passed`, begun: t`begun` };
@@ -17,7 +18,7 @@ function linksIn(within) {
 /** @param {string} name */
 function stateOf(name) {
   if (standingOf(name).passed) return 'passed';
-  return answerTo(name) === null ? '' : 'begun';
+  return versionsOf(answerKey(name)).length > 0 ? 'begun' : '';
 }
 
 export function markLinks() {

@@ -2,7 +2,7 @@
 import { element } from '../figures/dom.js';
 import { recognised, t } from '../shell/language.js';
 import { prose, reasonOf } from './parts.js';
-import { note, standingOf } from './store.js';
+import { note, standingOf } from './progress.js';
 
 /** @import { Lab, Question } from './lab.js' */
 

@@ -1,9 +1,10 @@
 // The playground. The text in the editor is the only state: each change runs it again, and gestures only change the text.
+import { Draft } from '../shell/draft.js';
+import { Earlier } from '../shell/earlier.js';
 import { ClusterView, button, html, modelOf, prefersStill } from '../shell/explorer.js';
 import { loadCatalogue, translated } from '../shell/language.js';
-import { recallDraft, rememberDraft } from '../shell/storage.js';
 import { followTheme } from '../shell/theme.js';
-import { Simulator } from '../simulator/client.js';
+import { Refusal, Simulator } from '../simulator/client.js';
 import { Actions } from './actions.js';
 import { askButton } from './assistant.js';
 import { Editor } from './editor.js';
@@ -23,16 +24,17 @@ import { details, headline } from './verdict.js';
 /** @import { Mistake } from '../simulator/types.js' */
 /** @typedef {{text: string, summary: import('./verdict.js').Summary, block: string, model: RunModel | null}} Result */
 
-const SAVED = 'faultlab-playground';
 /** Milliseconds after the last key. */
 const TYPING = 450;
 const LONG_PATIENCE = 120;
 
 /** Sends the event `result` after each run. */
 export class Playground extends EventTarget {
-  /** @param {HTMLElement} root */
-  constructor(root) {
+  /** @param {HTMLElement} root @param {string} key Under which its texts are kept. */
+  constructor(root, key = 'faultlab-playground') {
     super();
+    this.draft = new Draft(key);
+    this.earlier = new Earlier(key, (text) => this.attempt(() => this.open(text)));
     this.simulator = new Simulator();
     this.notices = new Notices();
     /** @type {Layout} */
@@ -57,7 +59,7 @@ export class Playground extends EventTarget {
     /** @type {Map<string, Promise<import('./completion.js').Schema | null>>} */
     this.schemas = new Map();
     /** @type {Editor} */
-    this.editor = new Editor(this.layout.editor, recallDraft(SAVED) ?? START, { onChange: (typed) => this.changed(typed), schema: () => this.schema() });
+    this.editor = new Editor(this.layout.editor, this.draft.first ?? START, { onChange: (typed) => this.changed(typed), schema: () => this.schema() });
     /** @type {Menus} */
     this.menus = new Menus(this);
     this.addTools();
@@ -74,6 +76,7 @@ export class Playground extends EventTarget {
       this.showMessages();
     });
     layout.head.append(this.notices.element);
+    layout.editor.after(this.earlier.element);
     layout.links.append(button('', { class: 'button quiet theme', 'aria-label': WORDS.theme }, switchTheme));
     layout.fileTools.append(button(WORDS.undo, { class: 'button quiet' }, () => this.undo()), button(WORDS.redo, { class: 'button quiet' }, () => this.editor.redo()));
     this.addScenarioTools();
@@ -91,7 +94,7 @@ export class Playground extends EventTarget {
     layout.story.addEventListener('click', () => openIn(this, 'story.html', this.editor.text));
     layout.links.append(button(WORDS.share.button, { class: 'button' }, () => this.attempt(() => share(this))));
     layout.fileTools.prepend(acceptFiles(this));
-    layout.fileTools.append(button(WORDS.reset, { class: 'button quiet', title: WORDS.resetLong }, () => this.open(START, { at: RUNNING, play: true })));
+    layout.fileTools.append(button(WORDS.reset, { class: 'button quiet', title: WORDS.resetLong }, () => this.attempt(() => this.open(START, { at: RUNNING, play: true, origin: 'sample' }))));
   }
 
   /** What is run for a text. @param {string} text @returns {import('../simulator/types.js').Source} */
@@ -112,13 +115,14 @@ export class Playground extends EventTarget {
   /**
    * Shows another scenario. Undo brings the last one back.
    * @param {string} text
-   * @param {{at?: number, play?: boolean, fromLink?: boolean}} [options] `at` is in nanoseconds, or infinite for the first violation. Without it the run plays.
+   * @param {{at?: number, play?: boolean, origin?: import('../shell/draft.js').Origin}} [options] `at` is in nanoseconds, or infinite for the first violation. Without it the run plays.
    */
-  open(text, { at, play = at === undefined, fromLink = false } = {}) {
+  async open(text, { at, play = at === undefined, origin = 'own' } = {}) {
+    if (!this.draft.open(text, origin)) throw new Refusal('stopped', '');
     this.notices.clear();
     this.write(text, false);
-    // A link that is only looked at does not replace the reader's own work.
-    if (!fromLink) this.save();
+    // A link that is only looked at is not kept.
+    if (origin !== 'link') this.save();
     return this.run({ at: at ?? 0, play });
   }
 
@@ -155,7 +159,7 @@ export class Playground extends EventTarget {
   save() {
     // A reload must show the edits, and not the link again.
     if (location.hash) history.replaceState(null, '', location.pathname + location.search);
-    if (!rememberDraft(SAVED, this.editor.text)) this.layout.fileTools.dataset.warning = WORDS.notSaved;
+    if (!this.draft.save(this.editor.text)) this.layout.fileTools.dataset.warning = WORDS.notSaved;
   }
 
   /** Runs the text, in place of a run that is under way. @param {{at?: number, play?: boolean, patience?: number}} options */
@@ -163,6 +167,7 @@ export class Playground extends EventTarget {
     clearTimeout(this.typing);
     this.abort.abort();
     this.abort = new AbortController();
+    this.earlier.show(this.editor.text);
     this.running = this.runText(this.editor.text, this.abort.signal, options);
     return this.running;
   }
@@ -187,7 +192,7 @@ export class Playground extends EventTarget {
       this.dispatchEvent(new Event('result'));
       await this.menus.update(text, loaded);
     } catch (error) {
-      if (!isOutdated()) this.refused(/** @type {import('../simulator/client.js').Refusal} */ (error), at);
+      if (!isOutdated()) this.refused(/** @type {Refusal} */ (error), at);
     }
   }
 
@@ -217,7 +222,7 @@ export class Playground extends EventTarget {
     return this.showMessages();
   }
 
-  /** @param {import('../simulator/client.js').Refusal} refusal @param {number | undefined} at */
+  /** @param {Refusal} refusal @param {number | undefined} at */
   refused(refusal, at) {
     this.mistakes = refusal.mistakes ?? [];
     const [first] = this.mistakes;

@@ -5,9 +5,8 @@ import { HighlightStyle, StreamLanguage, syntaxHighlighting } from '@codemirror/
 import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { lintKeymap, setDiagnostics } from '@codemirror/lint';
 import { EditorState, StateEffect, StateField, Transaction } from '@codemirror/state';
-import { Decoration, EditorView, WidgetType, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
+import { Decoration, EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { html } from '../shell/explorer.js';
 import { complete } from './completion.js';
 import { WORDS } from './strings.js';
 
@@ -20,19 +19,6 @@ const COLOURS = HighlightStyle.define([
   { tag: tags.atom, color: 'var(--accent)', fontWeight: '600' },
   { tag: tags.comment, color: 'var(--quiet)' },
 ]);
-
-/** A mistake, written below its line. */
-class Note extends WidgetType {
-  /** @param {Mistake} mistake */
-  constructor(mistake) {
-    super();
-    this.mistake = mistake;
-  }
-
-  toDOM() {
-    return html('div', { class: 'mistake' }, html('b', {}, this.mistake.message), html('span', {}, this.mistake.help));
-  }
-}
 
 /** A field of decorations that last until an effect replaces them. */
 function decorations() {
@@ -123,8 +109,12 @@ export class Editor {
   mark(mistakes) {
     const { state } = this.view;
     const within = (/** @type {number} */ place) => Math.min(place, state.doc.length);
-    // A note is part of its line. If it were a block of its own, input of several lines would make the editor lose the line break at the note.
-    const notes = mistakes.map((mistake) => Decoration.widget({ widget: new Note(mistake), side: 1 }).range(state.doc.lineAt(within(mistake.from)).to));
+    const lineOf = (/** @type {Mistake} */ { from }) => state.doc.lineAt(within(from)).from;
+    // The styles draw a note from an attribute. If it were an element, the browser could turn it into text when the reader types over it.
+    const notes = [...new Set(mistakes.map(lineOf))].map((line) => {
+      const note = mistakes.filter((one) => lineOf(one) === line).flatMap(({ message, help }) => [message, help]).filter(Boolean).join('\n');
+      return Decoration.line({ class: 'mistake', attributes: { 'data-note': note } }).range(line);
+    });
     const diagnostics = mistakes.map(({ from, to, message }) => ({ from: within(from), to: within(to), message, severity: /** @type {const} */ ('error') }));
     this.view.dispatch(setDiagnostics(state, diagnostics), { effects: NOTES.effect.of(Decoration.set(notes, true)) });
   }

@@ -86,6 +86,6 @@ export class Finder {
       notices.show('wrong', news, [WORDS.undo, () => app.undo()]);
     };
     if (app.editor.text === text) await open();
-    else notices.show('wrong', `${news} ${words.changed}`, [words.open, open]);
+    else notices.show('wrong', `${news} ${words.changed}`, [words.open, () => app.attempt(open)]);
   }
 }

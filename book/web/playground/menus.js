@@ -40,7 +40,7 @@ export class Menus {
   async vary(variant) {
     const { text } = variant ? await this.app.simulator.load({ text: this.family.text, variant }) : this.family;
     this.family.variant = text;
-    await this.app.open(text, { at: this.app.view?.time });
+    await this.app.open(text, { at: this.app.view?.time, origin: 'sample' });
   }
 
   /** @param {string} name */
@@ -55,7 +55,7 @@ export class Menus {
 
   /** @param {string} name */
   open(name) {
-    this.app.attempt(async () => this.app.open(await scenarioText(name)));
+    this.app.attempt(async () => this.app.open(await scenarioText(name), { origin: 'sample' }));
   }
 
   async browse() {

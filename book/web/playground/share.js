@@ -62,7 +62,7 @@ export async function openLink(app) {
     const isChanged = variant || set.length > 0 || seed !== undefined || link.class;
     const text = isChanged ? (await app.simulator.load({ text: given, variant, set, seed, class: link.class })).text : given;
     app.linked = isChanged ? null : { text, fragment };
-    await app.open(text, { at, fromLink: true });
+    await app.open(text, { at, origin: 'link' });
     const ours = (await site()).version;
     const ran = app.result?.text === app.editor.text ? app.result.summary.digest : '';
     const isSame = ran.startsWith(digest);

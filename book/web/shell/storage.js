@@ -1,36 +1,27 @@
 // What the browser keeps between visits. It may refuse: in a private window, or when it is full.
 
-/** @typedef {'localStorage' | 'sessionStorage'} Place */
-
-/** What is kept here outlives a reload, but not its tab, and no other tab can replace it. */
-export const THIS_TAB = 'sessionStorage';
-
-/** @param {string} key @param {Place} [place] */
-export function recall(key, place = 'localStorage') {
+/** @template T @param {() => T} use @returns {T | undefined} Nothing if the browser refuses. */
+export function tolerating(use) {
   try {
-    return globalThis[place].getItem(key);
+    return use();
   } catch {
-    return null;
+    return undefined;
   }
 }
 
-/** Returns whether the value was kept. @param {string} key @param {string} value @param {Place} [place] */
-export function remember(key, value, place = 'localStorage') {
-  try {
-    globalThis[place].setItem(key, value);
-    return true;
-  } catch {
-    return false;
-  }
+/** What the browser has refused lasts until the page is left. @type {Map<string, string>} */
+const refused = new Map();
+
+/** @param {string} key */
+export function recall(key) {
+  return refused.get(key) ?? tolerating(() => localStorage.getItem(key)) ?? null;
 }
 
-/** The text of an editor: this tab's own, or in a new tab the last that was edited in any. @param {string} key */
-export function recallDraft(key) {
-  return recall(key, THIS_TAB) ?? recall(key);
-}
-
-/** Returns whether the text outlives this tab. @param {string} key @param {string} text */
-export function rememberDraft(key, text) {
-  remember(key, text, THIS_TAB);
-  return remember(key, text);
+/** For settings and progress. What the reader types belongs in a `Draft`. @param {string} key @param {string} value */
+export function remember(key, value) {
+  refused.set(key, value);
+  tolerating(() => {
+    localStorage.setItem(key, value);
+    refused.delete(key);
+  });
 }

@@ -11,10 +11,10 @@ const EXPLORER = 'crates/render/src/explorer/page';
 /** The scripts of each part, as files and folders. A page loads only the parts that it runs. */
 export const PARTS = {
   explorer: [EXPLORER],
-  playground: ['book/web/playground', 'book/web/landing', 'book/web/story.js', 'book/web/story', 'book/web/simulator'],
+  playground: ['book/web/playground', 'book/web/landing', 'book/web/story.js', 'book/web/story', 'book/web/simulator', 'book/web/shell'],
   architecture: ['book/web/architecture'],
   figures: ['book/web/figures', 'book/web/story', 'book/generator/draw', 'book/web/simulator'],
-  lesson: ['book/web/lesson.js', 'book/web/lesson', 'book/web/simulator'],
+  lesson: ['book/web/lesson.js', 'book/web/lesson', 'book/web/simulator', 'book/web/shell'],
   page: ['book/theme'],
 };
 

@@ -10,7 +10,6 @@ import { WORDS } from './strings.js';
 
 /** @import { Challenge } from '../../simulator/types.js' */
 
-const answerKey = (/** @type {string} */ name) => `faultlab-challenge-${name}`;
 const solvedKey = (/** @type {string} */ name) => `faultlab-solved-${name}`;
 const isSolved = (/** @type {Challenge} */ { name }) => recall(solvedKey(name)) !== null;
 
@@ -22,7 +21,7 @@ function goTo(name) {
 export class ChallengeMode extends Playground {
   /** @param {HTMLElement} root @param {string} name It comes from a link. */
   constructor(root, name) {
-    super(root);
+    super(root, `faultlab-challenge-${name}`);
     this.name = name;
     /** @type {Panel | null} */
     this.panel = null;
@@ -32,6 +31,8 @@ export class ChallengeMode extends Playground {
     this.menu.addEventListener('change', () => goTo(this.menu.value));
     this.layout.tools.append(this.menu, html('a', { class: 'button quiet', href: 'challenges/index.html' }, WORDS.all));
     this.begin('');
+    // What was typed before the challenge has loaded would be replaced.
+    this.layout.editor.inert = true;
     root.classList.add('has-challenge');
   }
 
@@ -51,9 +52,10 @@ export class ChallengeMode extends Playground {
         next: () => goTo((all.find((other) => !isSolved(other)) ?? all[0]).name),
       });
       this.layout.details.after(this.panel.element);
-      this.layout.fileTools.append(button(WORDS.reset, { class: 'button quiet' }, () => this.open(brief.start, { at: 0 })));
+      this.layout.fileTools.append(button(WORDS.reset, { class: 'button quiet' }, () => this.attempt(() => this.open(brief.start, { at: 0, origin: 'sample' }))));
       this.layout.show('challenge');
-      this.begin(recall(answerKey(this.name)) ?? brief.start);
+      this.begin(this.draft.first ?? brief.start);
+      this.layout.editor.inert = false;
       await this.run({ at: 0 });
     });
   }
@@ -117,7 +119,7 @@ export class ChallengeMode extends Playground {
     if (!panel) return;
     this.watched = {};
     if (!panel.outcome.hidden) panel.say('plain', WORDS.changed);
-    if (!remember(answerKey(this.name), this.editor.text)) this.layout.fileTools.dataset.warning = PLAYGROUND.notSaved;
+    if (!this.draft.save(this.editor.text)) this.layout.fileTools.dataset.warning = PLAYGROUND.notSaved;
   }
 
   async gesture() {
