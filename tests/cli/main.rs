@@ -31,6 +31,7 @@ mod lab;
 mod limits;
 mod mistakes;
 mod new;
+mod outputs;
 mod parts;
 mod probes;
 mod programs;
@@ -41,6 +42,8 @@ mod runs;
 mod schema;
 mod servers;
 mod settings;
+#[cfg(target_os = "linux")]
+mod signals;
 mod sometimes;
 mod store;
 mod stored;

@@ -144,7 +144,7 @@ impl Place {
         Ran::from(self.command(arguments).env_clear().envs(variables.iter().copied()).output().unwrap())
     }
 
-    /// All files and folders below this one, sorted; folders end with a slash.
+    /// All files and folders below this one, sorted, without the records of what was written. Folders end with a slash.
     pub(crate) fn tree(&self) -> Vec<String> {
         fn walk(root: &Path, folder: &Path, found: &mut Vec<String>) {
             for entry in fs::read_dir(folder).unwrap() {
@@ -153,7 +153,7 @@ impl Place {
                 if path.is_dir() {
                     found.push(format!("{name}/"));
                     walk(root, &path, found);
-                } else {
+                } else if !path.ends_with(".faultlab-written") {
                     found.push(name);
                 }
             }

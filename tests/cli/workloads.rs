@@ -90,6 +90,7 @@ fn a_server_is_copied_with_its_driver_and_replaces_nothing() {
     for _ in 0..2 {
         place.run(&["show", "process/service#no-sync", "--out", "new/s.toml"]).exits(PASSED);
     }
+    place.write("new/s.toml", place.read("new/s.toml") + "# mine\n");
     place.run(&["show", "process/redis", "--out", "new/s.toml"]).exits(BAD_INPUT);
     assert_eq!(place.tree(), ["driver.py", "new/", "new/s.toml", "new/service.py"]);
     let beside = place.run(&["show", "process/postgres", "--out", "db/s.toml"]).exits(PASSED);

@@ -1,33 +1,106 @@
-//! Ctrl-C. A long search finishes what it has and reports what it found; everything else ends at once, without temporary files.
+//! Ctrl-C, SIGTERM and SIGHUP, which all mean the same.
+//!
+//! A long search stops and reports what it has found. Everything else ends at once, without child processes or temporary files.
 
-use super::files;
-use std::sync::Once;
+use super::{files, junit};
+use faultlab_ops::Cancellation;
+use std::io;
+use std::process::{Command, Output};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
 
-/// Whether a first Ctrl-C is a request.
+/// Whether a first signal is a request.
 static GENTLE: AtomicBool = AtomicBool::new(false);
-static ASKED: AtomicBool = AtomicBool::new(false);
 
-/// From now on Ctrl-C asks to stop; a second one ends the process.
+/// The first signal cancels it.
+pub(super) static TOKEN: LazyLock<Cancellation> = LazyLock::new(Cancellation::default);
+
+/// `timeout` and a closing terminal send their signal twice. Signals within this time count as one.
+const REPEAT: Duration = Duration::from_secs(1);
+
+/// From now on a signal asks to stop; a second one ends the process.
 pub(super) fn listen() {
     GENTLE.store(true, Ordering::SeqCst);
-    listen_for_files();
 }
 
-/// From now on Ctrl-C removes temporary files before it ends the process.
-pub(super) fn listen_for_files() {
-    static HANDLER: Once = Once::new();
-    // Where signals cannot be caught, Ctrl-C ends the process at once.
-    HANDLER.call_once(|| {
-        let _ = ctrlc::set_handler(|| {
-            if !GENTLE.load(Ordering::SeqCst) || ASKED.swap(true, Ordering::SeqCst) {
-                files::quit();
-            }
-        });
-    });
-}
-
-/// Whether Ctrl-C has asked to stop.
+/// Whether a signal has asked to stop.
 pub(super) fn asked() -> bool {
-    ASKED.load(Ordering::SeqCst)
+    TOKEN.is_cancelled()
+}
+
+fn on_signal(number: i32) {
+    static FIRST: OnceLock<Instant> = OnceLock::new();
+    TOKEN.cancel();
+    if GENTLE.load(Ordering::SeqCst) && FIRST.get_or_init(Instant::now).elapsed() < REPEAT {
+        return;
+    }
+    // The lock is not released, so the command cannot take the end of its child for a failure.
+    let child = child();
+    #[cfg(unix)]
+    child.iter().copied().for_each(stop);
+    let _ = junit::write();
+    files::quit(128 + number)
+}
+
+/// Where signals cannot be caught, they end the process at once.
+#[cfg(unix)]
+pub(super) fn catch_signals() {
+    use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+    let hangup = (!is_under_nohup()).then_some(SIGHUP);
+    if let Ok(mut signals) = signal_hook::iterator::Signals::new([SIGINT, SIGTERM].into_iter().chain(hangup)) {
+        let _ = std::thread::Builder::new().spawn(move || signals.forever().for_each(on_signal));
+    }
+}
+
+#[cfg(not(unix))]
+pub(super) fn catch_signals() {
+    const SIGINT: i32 = 2;
+    let _ = ctrlc::set_handler(|| on_signal(SIGINT));
+}
+
+/// Whether SIGHUP is ignored, which is the lowest bit of Linux's mask. Elsewhere the sign is that `nohup` redirects the output.
+#[cfg(unix)]
+fn is_under_nohup() -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask = status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    mask.map_or(!io::IsTerminal::is_terminal(&io::stdout()), |mask| mask & 1 == 1)
+}
+
+/// The process for which the command waits.
+fn child() -> MutexGuard<'static, Option<u32>> {
+    static CHILD: Mutex<Option<u32>> = Mutex::new(None);
+    CHILD.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Runs a tool, such as a compiler, to its end. A signal for the command stops it too.
+pub(super) fn run(command: &mut Command) -> io::Result<Output> {
+    let mut running = child();
+    let started = command.stdin(std::process::Stdio::null()).spawn()?;
+    *running = Some(started.id());
+    drop(running);
+    let output = started.wait_with_output();
+    *child() = None;
+    output
+}
+
+/// Gives a process and its descendants Ctrl-C and a second to clean up, and then kills them.
+///
+/// They have no process group of their own, in which they could not ask for a password on the terminal. Only Linux lists descendants.
+#[cfg(unix)]
+fn stop(process: u32) {
+    use nix::sys::signal::{Signal, kill};
+    let mut family = vec![process as i32];
+    let mut next = 0;
+    while let Some(parent) = family.get(next) {
+        for thread in std::fs::read_dir(format!("/proc/{parent}/task")).into_iter().flatten().flatten() {
+            let children = std::fs::read_to_string(thread.path().join("children")).unwrap_or_default();
+            family.extend(children.split_whitespace().flat_map(str::parse::<i32>));
+        }
+        next += 1;
+    }
+    let send = |signal| family.iter().for_each(|id| _ = kill(nix::unistd::Pid::from_raw(*id), signal));
+    send(Signal::SIGINT);
+    std::thread::sleep(Duration::from_secs(1));
+    send(Signal::SIGKILL);
 }

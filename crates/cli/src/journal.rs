@@ -1,6 +1,6 @@
 //! The journal of a sweep as a file: begun, gone on with, or read as a part.
 
-use super::files::{Batch, changes, lock, said, unreadable};
+use super::files::{Batch, Place, changes, lock, said, unreadable, unwritable};
 use super::output::{self, Failure};
 use super::{json, sweep_report};
 use faultlab_scenario::AnyScenario;
@@ -207,7 +207,7 @@ fn resume(
 /// Puts another header before the outcomes of a journal, which lie at these bytes; returns how long it is then.
 fn relabel(path: &Path, header: &Header, outcomes: Range<u64>) -> super::Result<u64> {
     let (line, length) = (first_line(header), outcomes.end - outcomes.start);
-    let mut batch = Batch::new(path.parent().unwrap_or(Path::new("")))?;
+    let mut batch = Batch::at(path.parent().unwrap_or(Path::new("")), Place::Working)?;
     batch.add(NAME, |file| {
         let mut old = File::open(path)?;
         old.seek(SeekFrom::Start(outcomes.start))?;
@@ -240,8 +240,4 @@ pub(super) fn bad(path: &Path, error: &BadJournal, help: &str) -> Failure {
         BadJournal::Io(error) => unreadable(path, error),
         _ => Failure::input(format!("{}: {error}", path.display()), help),
     }
-}
-
-fn unwritable(path: &Path, error: &io::Error) -> Failure {
-    Failure::input(format!("{} cannot be written: {}", path.display(), said(error)), "choose another folder with --out")
 }

@@ -31,6 +31,7 @@ mod import;
 mod interrupt;
 mod journal;
 mod judge;
+mod junit;
 mod lab;
 mod layout;
 mod limits;
@@ -74,6 +75,7 @@ pub use catalogue::{Build, Texts, chinese};
     version,
     propagate_version = true,
     max_term_width = 100,
+    mut_subcommands = files::with_force,
     after_help = "Start with:\n  \
       faultlab list                         list patterns and scenarios\n  \
       faultlab explain raft                 describe a pattern\n  \
@@ -174,7 +176,12 @@ pub fn main(build: Build) -> ExitCode {
         let mut command = Arguments::command();
         let matches = command.get_matches_mut();
         consent::require(&command, &matches);
+        files::read_force(&matches);
         let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit());
+        // The lab looks after its own processes and files.
+        if !matches!(arguments.command, Command::Lab(_)) {
+            interrupt::catch_signals();
+        }
         let result = match arguments.command {
             Command::Run(arguments) => run::run(&arguments.in_effect()),
             Command::Sweep(arguments) => sweep::run(&arguments.in_effect_with(sweep::Arguments::implied_change)),
@@ -203,7 +210,10 @@ pub fn main(build: Build) -> ExitCode {
             Command::Schema(arguments) => schema::run(&arguments),
             Command::Completions(arguments) => completions::run(&arguments),
         };
-        result.unwrap_or_else(|failure| failure.report())
+        let exit = result.unwrap_or_else(Failure::report);
+        let exit = junit::write().map_or_else(Failure::report, |()| exit);
+        // Work that was cut short has not passed.
+        if interrupt::asked() { exit.max(Exit::Unknown) } else { exit }
     })
     .into()
 }

@@ -1,6 +1,6 @@
 //! `faultlab merge`: the parts of a sweep, put together.
 
-use super::files::{self, Batch};
+use super::files::{self, Batch, Place};
 use super::output::{self, BOLD, Failure, styled};
 use super::sweep_report::{self, Explanation, Shown};
 use super::{consent, journal, json, programs, sweep};
@@ -71,7 +71,10 @@ pub(super) fn run((arguments, given): (Arguments, Vec<String>)) -> super::Result
     let header = Header { shard: (1, 1), ..parts[0].header.clone() };
     files::changes::adopt(changes_of(&parts[0], &given)?, Path::new(&header.file));
     let mut tally = Tally::default();
-    let mut batch = Batch::new(&place)?;
+    files::check_results(&place, |_| true)?;
+    // A folder that the user has named is one of results only if it has a journal of this scenario.
+    let is_ours = journal::read(&place.join(journal::NAME)).is_ok_and(|(found, _)| found.file == header.file);
+    let mut batch = Batch::at(&place, if is_ours || arguments.out.is_none() { Place::Results } else { Place::Named })?;
     let mut failure = None;
     batch.add(journal::NAME, |file| {
         let mut out = BufWriter::new(file);

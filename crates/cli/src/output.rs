@@ -8,6 +8,7 @@ use super::{Exit, mistakes};
 use anstyle::{AnsiColor, Style};
 use faultlab_core::engine::printable::printable;
 use faultlab_scenario::{Excerpt, Problem};
+use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 
 pub(super) const BOLD: Style = Style::new().bold();
@@ -44,6 +45,27 @@ fn shown(text: &str) -> String {
 /// The text without styles, and with control characters as codes.
 pub(super) fn plain(text: &str) -> String {
     printable(text).replace(is_mark, "")
+}
+
+/// The text as a file may have it: control characters as codes, so that `cat` and the log of a CI job only show them.
+///
+/// JSON and TOML keep their meaning. Their strings cannot have a character below the space, and the others get the code that these
+/// formats read, such as `\u009b`.
+pub(super) fn escaped(text: &str) -> Cow<'_, str> {
+    if let Cow::Borrowed(_) = printable(text) {
+        return text.into();
+    }
+    let mut safe = String::with_capacity(text.len());
+    for (at, letter) in text.char_indices() {
+        match printable(&text[at..at + letter.len_utf8()]) {
+            Cow::Owned(_) if letter > ' ' => safe += &format!("\\u{:04x}", u32::from(letter)),
+            Cow::Owned(code) if !text[at..].starts_with("\r\n") => safe += &code,
+            _ => safe.push(letter),
+        }
+    }
+    // A literal string of TOML has no codes, and a scenario must run as it was written.
+    let is_changed = text.parse::<toml::Table>().is_ok_and(|table| safe.parse().ok() != Some(table));
+    if is_changed { text.into() } else { safe.into() }
 }
 
 /// Whether a character begins or ends a style.
@@ -102,9 +124,9 @@ pub(super) fn result(text: &str) -> super::Result<()> {
     print(&shown(text))
 }
 
-/// Prints a result that a program reads, such as JSON: exactly as it is, unless a terminal shows it.
+/// Prints a result that a program reads, such as JSON.
 pub(super) fn data(text: &str) -> super::Result<()> {
-    if io::stdout().is_terminal() { print(&printable(text)) } else { print(text) }
+    if io::stdout().is_terminal() { print(&printable(text)) } else { print(&escaped(text)) }
 }
 
 /// A reader that has seen enough and closed the pipe, such as `head`, changes nothing: the command goes on, and its exit code tells what

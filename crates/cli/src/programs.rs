@@ -9,7 +9,7 @@ use faultlab_scenario::{AnyScenario, Document, RunOptions, RunReport, ScenarioEr
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::hash::Hasher;
-use std::io::{BufReader, BufWriter, Write};
+use std::io::{BufReader, BufWriter};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
@@ -98,14 +98,16 @@ pub(super) fn with_progress<T>(scenario: &dyn AnyScenario, work: impl FnOnce() -
 pub(super) fn add_files(scenario: &dyn AnyScenario, batch: &mut Batch) -> Result<()> {
     let Some(scenario) = Scenario::of(scenario) else { return Ok(()) };
     if let Some(story) = scenario.story() {
-        batch.add("story.txt", |file| file.write_all((story.join("\n") + "\n").as_bytes()))?;
+        batch.put("story.txt", story.join("\n") + "\n")?;
     }
     if let Some(history) = scenario.history() {
-        batch.add("history.jsonl", |file| file.write_all(history.as_bytes()))?;
+        batch.put("history.jsonl", history)?;
     }
     let tape = scenario.tape();
     batch.add("tape.jsonl", |file| tape.write(&mut BufWriter::new(file)))?;
-    batch.add("nodes.log", |file| tape.write_logs(&mut BufWriter::new(file)))
+    let mut logs = Vec::new();
+    tape.write_logs(&mut logs).expect("it writes to memory");
+    batch.put("nodes.log", logs)
 }
 
 /// What the summary of a run says of one of its programs. A run repeats only with the same files.

@@ -1,13 +1,14 @@
 //! `faultlab show`: a scenario file as it is, to read it or to change a copy.
 
-use super::files::carried;
+use super::files::{Batch, Place, carried};
+use super::output::Failure;
 use super::{Exit, files, output};
 use std::path::PathBuf;
 
 /// Print a scenario file, or copy it
 ///
 /// The scenarios of `faultlab list` are inside the program. This makes a file of one, as a start for your own.
-/// For a real server, such as process/postgres, it also writes the driver, and replaces no file.
+/// For a real server, such as process/postgres, it also writes the driver.
 #[derive(clap::Args)]
 #[command(after_help = "Example:\n  \
     faultlab show raft/leader_isolated --out mine.toml\n  \
@@ -30,21 +31,26 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let starts_programs = carried::starts_programs(files::file_of(&arguments.file));
     let needed = if starts_programs { carried::needed_by(&text) } else { Vec::new() };
     let names = needed.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
-    match &arguments.out {
-        Some(place) if starts_programs => {
-            files::write_new(place, &text, &needed)?;
-            let beside = if needed.is_empty() { String::new() } else { format!(", and beside it {names}") };
-            output::note(&format!("Wrote {}{beside}", place.display()));
-        }
-        None if !needed.is_empty() => {
-            output::data(&text)?;
+    let Some(place) = &arguments.out else {
+        output::data(&text)?;
+        if !needed.is_empty() {
             output::note(&format!("With --out FILE, the files that it needs are written too: {names}"));
         }
-        Some(place) => {
-            files::keep_inputs(place, &[&arguments.file])?;
-            files::write(place, &text)?;
-        }
-        None => output::data(&text)?,
+        return Ok(Exit::Passed);
+    };
+    files::keep_inputs(place, &[&arguments.file])?;
+    let (folder, name) = files::split(place)?;
+    if needed.iter().any(|(other, _)| *other == name) {
+        let message = format!("the scenario cannot have the name {}", place.display());
+        return Err(Failure::input(message, "choose a name that ends in .toml"));
+    }
+    let mut batch = Batch::at(folder, Place::Named)?;
+    batch.put(&name, &text)?;
+    needed.iter().try_for_each(|(name, text)| batch.put(name, text))?;
+    batch.finish()?;
+    if starts_programs {
+        let beside = if needed.is_empty() { String::new() } else { format!(", and beside it {names}") };
+        output::note(&format!("Wrote {}{beside}", place.display()));
     }
     Ok(Exit::Passed)
 }

@@ -1,6 +1,6 @@
 //! `faultlab shrink`: the least that still breaks the same property, as a scenario file.
 
-use super::files::{self, Batch};
+use super::files::{self, Batch, Place};
 use super::numbers::{count, jobs, moment};
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::{Exit, interrupt, programs, progress, text};
@@ -8,7 +8,6 @@ use faultlab_ops::{self as ops, Loaded, Progress};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions};
 use faultlab_search::explore::shrink::{Budget, ShrinkError, Shrunk, Size};
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -66,7 +65,9 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     programs::check_repeatable(&arguments.file, loaded.scenario(), "shrinking")?;
     let place = place(arguments, loaded.scenario());
     files::keep_inputs(&place, &[&arguments.file])?;
-    let batch = open(&place)?;
+    let kind = if arguments.out.is_some() { Place::Named } else { Place::Results };
+    let card_place = place.with_extension("failure.txt");
+    let batch = open(&place, &card_place, kind)?;
     let plan = loaded.plan();
     let within = time_limit(&*plan, arguments.within);
     let begun = Instant::now();
@@ -85,8 +86,10 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     bar.finish_and_clear();
     let shrunk = found.map_err(|failure| with_advice(arguments, &*plan, failure))?;
     let document = programs::portable(shrunk.document.clone(), &place).text(&remarks(arguments, &*plan, &shrunk));
+    // The card takes another run, and a CI job that has sent SIGTERM may not wait for it.
+    let written = write(batch, &place, &document);
     let card = card(loaded.pattern(), &shrunk, &place);
-    let written = write(batch, &place, &document, card.as_deref());
+    let written = written.and_then(|()| card.iter().try_for_each(|card| files::write_at(&card_place, kind, card)));
     match arguments.json {
         true => output::data(&json(arguments, &loaded, &shrunk, &place))?,
         false => {
@@ -131,22 +134,23 @@ fn card(pattern: &dyn AnyPattern, shrunk: &Shrunk, place: &Path) -> Option<Strin
     Some(text::card(&*scenario, &report, failure, &text::replay(place, "")))
 }
 
-/// Makes sure before the search that its result has a place.
-fn open(place: &Path) -> super::Result<Batch> {
+/// Makes sure before the search that the scenario and its card have a place. The card of an earlier scenario goes with that.
+fn open(place: &Path, card: &Path, kind: Place) -> super::Result<Batch> {
     if place.file_name().is_none() || place.is_dir() {
         return Err(Failure::input(format!("{} is not a file", place.display()), "give --out the name of a file"));
     }
-    Batch::new(place.parent().unwrap_or(Path::new("")))
+    let (folder, card_name) = files::split(card)?;
+    match kind {
+        Place::Named => [place, card].into_iter().try_for_each(files::check_file)?,
+        _ => files::check_results(folder, |name| place.ends_with(name) || name == card_name)?,
+    }
+    let mut batch = Batch::at(folder, kind)?;
+    batch.without(&card_name);
+    Ok(batch)
 }
 
-/// Writes the scenario, and beside it how it fails.
-fn write(mut batch: Batch, place: &Path, document: &str, card: Option<&str>) -> super::Result<()> {
-    let name = place.file_name().unwrap_or_default();
-    batch.add(&name.to_string_lossy(), |file| file.write_all(document.as_bytes()))?;
-    if let Some(card) = card {
-        let name = Path::new(name).with_extension("failure.txt");
-        batch.add(&name.to_string_lossy(), |file| file.write_all(card.as_bytes()))?;
-    }
+fn write(mut batch: Batch, place: &Path, document: &str) -> super::Result<()> {
+    batch.put(&files::split(place)?.1, document)?;
     batch.finish()
 }
 

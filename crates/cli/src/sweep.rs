@@ -7,7 +7,7 @@ use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
 use super::run::ci;
 use super::sweep_report::{self, Explanation, Shown};
-use super::{Exit, catalogue, files, interrupt, programs, progress};
+use super::{Exit, catalogue, files, interrupt, junit, programs, progress};
 use faultlab_ops::Limits;
 use faultlab_ops::sweep::{self, Swept};
 use faultlab_ops::{Loaded, Progress};
@@ -130,20 +130,14 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let part = arguments.shard.map(|part| part.resolve(&variable)).transpose()?;
     let arguments = &Arguments { part, ..arguments.clone() };
     let files = files::with_variants(vec![arguments.file.clone()]);
-    arguments.junit.iter().try_for_each(|place| files::keep_inputs(place, &files))?;
+    junit::begin(arguments.junit.as_deref(), &files)?;
     // Several sweeps are compared, so each has a line.
     let quiet = arguments.quiet || files.len() > 1 && !arguments.json && !arguments.verbose;
     let mut worst = Exit::Passed;
-    let mut tests = Vec::new();
-    for file in files {
+    for (index, file) in files.iter().enumerate() {
         let result = one(&Arguments { file: file.clone(), quiet, ..arguments.clone() });
-        if let Some(place) = &arguments.junit {
-            tests.push((
-                file.clone(),
-                result.as_ref().map_or_else(|failure| ci::Outcome::of(&file, Err(failure)), |(_, test)| test.clone()),
-            ));
-            files::write(place, &ci::junit(&tests))?;
-        }
+        let test = result.as_ref().map(|(_, test)| test.clone());
+        junit::note(index, test.unwrap_or_else(|failure| ci::Outcome::of(file, Err(failure))));
         worst = worst.max(result?.0);
         if interrupt::asked() {
             break;
@@ -159,6 +153,7 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     programs::check_repeatable(&arguments.file, scenario, "a sweep")?;
     let fresh = arguments.fresh || !can_continue(scenario);
     let folder = folder(arguments, scenario);
+    files::check_results(&folder, |name| name != journal::NAME)?;
     let (mix, count) = if arguments.crash_points {
         let left = programs::crash_points(&arguments.file, scenario, arguments.from)?;
         if let Some(seeds) = arguments.seeds.filter(|seeds| *seeds < left) {
@@ -251,11 +246,14 @@ fn work(
     journal: &mut Journal,
 ) -> super::Result<Swept> {
     let mut noted = Ok(());
+    // A signal cancels the runs that are under way, since they may take minutes. A cancelled sweep returns nothing.
+    let mut kept = options.earlier.clone().expect("the sweep has begun");
     let follow = |progress: Progress<'_>| {
-        // Ctrl-C also reaches the programs of a run, so an outcome that arrives after it is not kept.
-        progress::stop_if(interrupt::asked())?;
         match progress {
-            Progress::Outcome(outcome) => noted = journal.note(outcome),
+            Progress::Outcome(outcome) => {
+                kept.add(outcome).expect("seeds come in order");
+                noted = journal.note(outcome);
+            }
             Progress::Seed { so_far, .. } => {
                 bar.set_position(so_far.seeds);
                 bar.set_message(format!("{} failed", so_far.failed));
@@ -264,7 +262,9 @@ fn work(
         }
         progress::stop_if(noted.is_err())
     };
-    let swept = sweep::sweep(loaded, options, &mut progress::control(jobs).with_progress(follow));
+    let control = progress::control(jobs).with_cancellation(interrupt::TOKEN.clone());
+    let swept = sweep::sweep(loaded, options, &mut control.with_progress(follow));
+    let swept = if matches!(swept, Err(Failure::Cancelled)) { Ok(kept) } else { swept };
     noted.map_err(|error| journal.broke_off(&error)).and(swept)
 }
 

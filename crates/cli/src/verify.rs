@@ -4,17 +4,16 @@
 //! fresh process gets another environment and, thanks to the operating system, other addresses; what still agrees does so
 //! because it was computed and not met by chance.
 
-use super::files::{self, Scratch};
 use super::output::{self, Failure, GOOD, styled};
-use super::{Exit, diff};
+use super::{Exit, diff, files, interrupt};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{Class, Orders};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 /// Runs the scenario again in a fresh process and compares its trace with the one in `folder`.
 pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder: &Path) -> super::Result {
-    let again = Scratch::new(folder).map_err(|error| failed(&files::said(&error)))?;
+    let again = tether::Folder::new().map_err(|trouble| failed(&trouble.to_string()))?;
     let trace = run_again(scenario, seed, drawn, &again.path().join("out"))?;
     let found = diff::compare(&folder.join("trace.jsonl"), &trace)?;
     if found.is_none() {
@@ -40,7 +39,8 @@ fn failed(what: &str) -> Failure {
 /// The trace of a second run, in a process of its own.
 fn run_again(scenario: &Path, seed: u64, (class, orders): (Class, Orders), out: &Path) -> super::Result<PathBuf> {
     let program = std::env::current_exe().map_err(|error| failed(&error.to_string()))?;
-    let output = Command::new(program)
+    let mut command = Command::new(program);
+    command
         .arg("run")
         .arg(scenario)
         .args([
@@ -58,8 +58,9 @@ fn run_again(scenario: &Path, seed: u64, (class, orders): (Class, Orders), out: 
         .arg(out)
         .args(files::changes::all().iter().map(|change| format!("--set={change}")))
         .env("FAULTLAB_VERIFY", "another environment")
-        .output()
-        .map_err(|error| failed(&error.to_string()))?;
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped());
+    let output = interrupt::run(&mut command).map_err(|error| failed(&error.to_string()))?;
     let find = |folder: &Path| std::fs::read_dir(folder).ok()?.next()?.ok().map(|entry| entry.path());
     let trace = find(out).map(|pattern| pattern.join(files::results_of(scenario)).join("trace.jsonl"));
     trace.ok_or_else(|| failed(&String::from_utf8_lossy(&output.stderr)))

@@ -2,7 +2,7 @@
 
 use super::table::{said, table, tell};
 use super::{Arguments, Line, Story, line, our_fault};
-use crate::files::Batch;
+use crate::files::{self, Batch};
 use crate::numbers::count;
 use crate::output::{self, BOLD, styled};
 use crate::sweep_report::undrawable;
@@ -10,12 +10,12 @@ use crate::{Exit, interrupt};
 use faultlab_render::charts::{self, Format, Rate, Rates};
 use faultlab_scenario::{AnyPattern, Bug};
 use serde_json::{Value, json};
-use std::io::Write as _;
 
 /// Measures one row after the other, and shows them.
 pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::Result {
     let folder = arguments.out.join(pattern.name()).join("bugs");
     // Made before hours of work, not after them.
+    files::check_results(&folder, |_| true)?;
     let batch = Batch::new(&folder)?;
     let mut lines = Vec::new();
     for bug in planted.iter().take_while(|_| !interrupt::asked()) {
@@ -97,12 +97,11 @@ fn write(
     lines: &[Line],
     board: &Value,
 ) -> crate::Result<()> {
-    let text = crate::json::pretty(board);
-    batch.add("bugs.json", |file| file.write_all(text.as_bytes()))?;
+    batch.put("bugs.json", crate::json::pretty(board))?;
     let rates = rates(arguments, pattern, lines);
     for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {
         let chart = charts::draw_rates(&rates, format).map_err(undrawable)?;
-        batch.add(&format!("bugs.{}", format.extension()), |file| file.write_all(&chart.bytes))?;
+        batch.put(&format!("bugs.{}", format.extension()), &chart.bytes)?;
     }
     batch.finish()
 }

@@ -16,7 +16,6 @@ use super::{Exit, Result, catalogue};
 use faultlab_api::cap::{Experiment, OpOutcome, Run, STORES, Store, TRACED};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 /// Compare what stores give up in a network partition
@@ -110,14 +109,13 @@ fn exit(run: &Run) -> Exit {
 
 fn write(folder: &Path, experiment: &Experiment, runs: &[Run]) -> Result<()> {
     let mut batch = Batch::new(folder)?;
-    let mut add = |name: &str, text: &str| batch.add(name, |file| file.write_all(text.as_bytes()));
     let picture = picture::draw(experiment, runs);
-    add(PAGE, &page::html(experiment, runs, &picture))?;
-    add("cap.svg", &picture)?;
+    batch.put(PAGE, page::html(experiment, runs, &picture))?;
+    batch.put("cap.svg", picture)?;
     for run in runs {
-        add(&format!("{}.toml", run.store.name), &run.text)?;
+        batch.put(&format!("{}.toml", run.store.name), &run.text)?;
         if let Some(ready) = Ready::new(&*run.scenario, &TRACED, &run.report, None, || None) {
-            add(&format!("{}.html", run.store.name), &ready.page())?;
+            batch.put(&format!("{}.html", run.store.name), ready.page())?;
         }
     }
     batch.finish()

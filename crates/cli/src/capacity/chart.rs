@@ -8,7 +8,6 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_ops::capacity::{Answer, Capacity, Trial, Unit};
 use faultlab_render::charts::{self, Format, Objective, Probes};
 use faultlab_scenario::Expectation;
-use std::io::Write as _;
 
 /// Adds the chart, and returns the name of its file. An objective without a number has none.
 pub(super) fn add(batch: &mut Batch, findings: &Capacity, arguments: &Arguments) -> Result<Option<&'static str>> {
@@ -31,7 +30,7 @@ pub(super) fn add(batch: &mut Batch, findings: &Capacity, arguments: &Arguments)
     for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {
         let chart = charts::draw_capacity(&capacity, format)
             .map_err(|error| Failure::input(format!("the chart cannot be drawn: {error}"), "report this"))?;
-        batch.add(&format!("capacity.{}", format.extension()), |file| file.write_all(&chart.bytes))?;
+        batch.put(&format!("capacity.{}", format.extension()), &chart.bytes)?;
     }
     Ok(Some("capacity.svg"))
 }

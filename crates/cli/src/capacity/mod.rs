@@ -8,7 +8,6 @@ use super::{Result, json, numbers, output, programs, progress};
 use faultlab_api::results;
 use faultlab_core::engine::Rate;
 use faultlab_ops as ops;
-use std::io::Write as _;
 use std::path::PathBuf;
 
 /// Find the highest rate at which a scenario meets its objective
@@ -69,13 +68,14 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     options.rate = arguments.rate;
     options.lose.clone_from(&arguments.lose);
     options.seeds = arguments.seeds;
+    let folder = arguments.out.join(loaded.pattern().name()).join(files::results_of(&arguments.file)).join("capacity");
+    files::check_results(&folder, |_| !arguments.no_files)?;
     let findings = ops::capacity(&loaded, &options, &mut progress::counting_runs(arguments.jobs))?;
     let data = results::capacity::json(&findings);
-    let folder = arguments.out.join(loaded.pattern().name()).join(files::results_of(&arguments.file)).join("capacity");
     let mut drawn = None;
     if !arguments.no_files {
         let mut batch = Batch::new(&folder)?;
-        batch.add("capacity.json", |file| file.write_all(json::pretty(&data).as_bytes()))?;
+        batch.put("capacity.json", json::pretty(&data))?;
         drawn = chart::add(&mut batch, &findings, arguments)?.map(|name| folder.join(name));
         batch.finish()?;
     }

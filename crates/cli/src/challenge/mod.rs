@@ -138,7 +138,7 @@ fn start(entry: &Entry, words: &Dictionary) -> super::Result<String> {
     let is_new = fs::symlink_metadata(&entry.file).is_err();
     if is_new {
         let first_line = if words.is_empty() { "" } else { IN_CHINESE };
-        files::write(&entry.file, &format!("{first_line}{}", brief.start))?;
+        files::write_at(&entry.file, files::Place::Working, format!("{first_line}{}", brief.start))?;
     }
     Ok(screens::brief(entry, &brief, is_new, words))
 }

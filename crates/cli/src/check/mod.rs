@@ -2,7 +2,7 @@
 
 mod report;
 
-use super::files::{self, Batch};
+use super::files::{self, Batch, Place};
 use super::numbers::{self, thousands};
 use super::{catalogue, interrupt, output, progress};
 use faultlab_check::exhaustive::{Options, Progress, Strategy};
@@ -104,6 +104,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     if !arguments.no_files {
         // A long search must not end with no place for its result.
         files::keep_inputs(&folder.join(COUNTEREXAMPLE), &[path])?;
+        files::check_results(&folder, |_| true)?;
         Batch::new(&folder)?;
     }
     let bar = progress::spinner();
@@ -161,7 +162,7 @@ pub(super) fn resident() -> Option<u64> {
 fn write(found: &Counterexample, path: &Path, folder: &Path) -> super::Result<(PathBuf, String)> {
     let place = folder.join(COUNTEREXAMPLE);
     let text = found.document.text(&[format!("Found by a check of {}:", path.display()), found.to_string()]);
-    files::write(&place, &text)?;
+    files::write_at(&place, Place::Results, &text)?;
     let scenario = faultlab_scenario::load(catalogue::all(), &place.display().to_string(), &text);
     let page = super::run::record(&*scenario?, &place, folder)?;
     Ok((place, page))

@@ -1,15 +1,16 @@
-//! Files that belong together: they appear all at once, or not at all.
+//! The one writer of the command's files. Those that belong together appear all at once or not at all, and never replace the user's.
 //!
 //! Each file is written under a temporary name beside its place. When all are complete, what an earlier batch left under their names goes
 //! first, and then they are renamed. A process that is killed between two renames leaves some of the files, but never an old one beside
 //! a new one. Its temporary files are removed by the next batch that writes the same names: a temporary file is locked while its process
-//! lives, so one that can be locked is a leftover. Ctrl-C waits for renames and removes temporary files at once.
+//! lives, so one that can be locked is a leftover. A signal waits for renames and removes temporary files at once.
 
+use super::record::{Record, State, digest, refusal};
 use super::{lock, unwritable};
-use crate::{Result, interrupt};
+use crate::{Result, output};
 use std::ffi::OsStr;
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -20,12 +21,12 @@ fn pending() -> MutexGuard<'static, Vec<PathBuf>> {
     PENDING.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Ends the process as Ctrl-C does, without temporary files.
-pub(crate) fn quit() -> ! {
+/// Ends the process without temporary files.
+pub(crate) fn quit(code: i32) -> ! {
     let mut pending = pending();
     remove(pending.drain(..));
     // The others cannot make new ones: they wait for the list, which is not released.
-    std::process::exit(130)
+    std::process::exit(code)
 }
 
 /// Removes files, and folders as far as they are empty, the last first.
@@ -35,22 +36,39 @@ fn remove(paths: impl DoubleEndedIterator<Item = PathBuf>) {
     }
 }
 
+/// What a batch does about files that are in its way.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Place {
+    /// A folder that Faultlab has named. An edited file is refused. One that is not in the record is set aside, because it may be
+    /// the user's or that of a version which kept no record.
+    Results,
+    /// The user has named the place, so any file but an unchanged output is refused.
+    Named,
+    /// Files that go on changing, such as a new project or a journal. The caller has looked at what is there, and no record is kept.
+    Working,
+}
+
 /// Files of one folder that appear together.
 pub(crate) struct Batch {
     folder: PathBuf,
-    /// Each file under its temporary name, which is locked, and its place.
-    written: Vec<(PathBuf, File, PathBuf)>,
-    /// Places of files that an earlier batch may have left, and that this one may not write.
-    owned: Vec<PathBuf>,
+    kind: Place,
+    /// Each file under its temporary name, which is locked, and its name.
+    written: Vec<(PathBuf, File, String)>,
+    /// Names of files that an earlier batch may have left, and that this one may not write.
+    owned: Vec<String>,
     /// Folders that were made for this batch, the outermost first.
     made: Vec<PathBuf>,
 }
 
 impl Batch {
-    /// A batch of files in `folder`, which is made if it is missing.
+    /// A batch of [results](Place::Results).
     pub(crate) fn new(folder: &Path) -> Result<Self> {
-        interrupt::listen_for_files();
-        let mut batch = Self { folder: folder.to_path_buf(), written: Vec::new(), owned: Vec::new(), made: Vec::new() };
+        Self::at(folder, Place::Results)
+    }
+
+    /// A batch of files in `folder`, which is made if it is missing.
+    pub(crate) fn at(folder: &Path, kind: Place) -> Result<Self> {
+        let mut batch = Self { folder: folder.into(), kind, written: Vec::new(), owned: Vec::new(), made: Vec::new() };
         batch.make(folder)?;
         Ok(batch)
     }
@@ -64,7 +82,15 @@ impl Batch {
         fs::create_dir_all(folder).map_err(|error| unwritable(folder, &error))
     }
 
-    /// Writes one file of the batch; `write` fills it.
+    /// Writes one file of the batch. If it is a text, its control characters become [codes](output::escaped).
+    pub(crate) fn put(&mut self, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
+        self.add(name, |file| match str::from_utf8(content.as_ref()) {
+            Ok(text) => file.write_all(output::escaped(text).as_bytes()),
+            Err(_) => file.write_all(content.as_ref()),
+        })
+    }
+
+    /// Writes stored data, such as a trace, exactly as `write` gives it.
     pub(crate) fn add(&mut self, name: &str, write: impl FnOnce(&mut File) -> io::Result<()>) -> Result<()> {
         let place = self.folder.join(name);
         self.make(place.parent().unwrap_or(Path::new("")))?;
@@ -78,36 +104,94 @@ impl Batch {
         remove_leftovers(&place);
         let (temporary, mut file) = create(&place).map_err(|error| unwritable(&place, &error))?;
         let filled = write(&mut file);
-        self.written.push((temporary, file, place.clone()));
+        self.written.push((temporary, file, name.into()));
         filled.map_err(|error| unwritable(&place, &error))
     }
 
     /// Removes what an earlier batch may have left under this name, unless this one writes it.
     pub(crate) fn without(&mut self, name: &str) {
-        self.owned.push(self.folder.join(name));
+        self.owned.push(name.into());
     }
 
     /// Puts every file in its place.
     pub(crate) fn finish(mut self) -> Result<()> {
-        // Two processes that write the same names do so one after the other, and Ctrl-C waits.
+        // Two processes that write the same names do so one after the other, and a signal waits.
         let _folder = lock::wait(&self.folder);
         let mut pending = pending();
-        let written = |place: &PathBuf| self.written.iter().any(|(.., other)| other == place);
-        let gone = self.owned.iter().filter(|place| !written(place));
-        // One file can be replaced at a stroke, so it is never missing.
-        for place in gone.clone().chain(self.written.iter().skip(1).map(|(.., place)| place)) {
-            match fs::remove_file(place) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(unwritable(place, &error)),
-                _ => {}
-            }
-        }
-        gone.for_each(|place| remove_leftovers(place));
-        for (temporary, _, place) in &self.written {
-            fs::rename(temporary, place).map_err(|error| unwritable(place, &error))?;
+        self.owned.retain(|name| !self.written.iter().any(|(.., written)| written == name));
+        match self.kind {
+            Place::Working => self.replace()?,
+            _ => self.replace_own()?,
         }
         pending.retain(|path| !self.holds(path));
         self.written.clear();
         self.made.clear();
+        Ok(())
+    }
+
+    /// Replaces files if nothing of the user's is lost, and records the new ones.
+    fn replace_own(&self) -> Result<()> {
+        let mut new = Vec::new();
+        for (temporary, _, name) in &self.written {
+            new.push((name.clone(), digest(temporary).map_err(|error| unwritable(temporary, &error))?));
+        }
+        let names: Vec<&String> = new.iter().map(|(name, _)| name).chain(&self.owned).collect();
+        let mut record = Record::of(&self.folder);
+        let mut unknown = Vec::new();
+        for &name in &names {
+            let place = self.folder.join(name);
+            let stays_the_same = || digest(&place).is_ok_and(|old| new.contains(&(name.clone(), old)));
+            match record.state(name) {
+                State::Replaceable => {}
+                _ if stays_the_same() => {}
+                State::Unknown if self.kind == Place::Results => unknown.push(name),
+                state => return Err(refusal(&place, state)),
+            }
+        }
+        self.set_aside(&unknown)?;
+        if new.is_empty() {
+            return self.replace();
+        }
+        // Wherever the process is killed, no file seems edited.
+        record.entries.extend(new.iter().cloned());
+        record.save();
+        self.replace()?;
+        record.entries.retain(|entry| new.contains(entry) || !names.contains(&&entry.0));
+        record.save();
+        Ok(())
+    }
+
+    /// Moves files into a new folder. It is hidden, so that `faultlab run FOLDER` does not find old scenarios there.
+    fn set_aside(&self, names: &[&String]) -> Result<()> {
+        if names.is_empty() {
+            return Ok(());
+        }
+        let mut folders = (1_u32..).map(|number| self.folder.join(format!(".earlier-{number}")));
+        let aside = folders.find(|folder| folder.symlink_metadata().is_err()).expect("a name is free");
+        for name in names {
+            let place = aside.join(name);
+            let made = fs::create_dir_all(place.parent().unwrap_or(&aside));
+            made.and_then(|()| fs::rename(self.folder.join(name), &place))
+                .map_err(|error| unwritable(&place, &error))?;
+        }
+        output::note(&format!("Files that were in the way are now in {}", aside.display()));
+        Ok(())
+    }
+
+    fn replace(&self) -> Result<()> {
+        // One file can be replaced at a stroke, so it is never missing.
+        for name in self.owned.iter().chain(self.written.iter().skip(1).map(|(.., name)| name)) {
+            let place = self.folder.join(name);
+            match fs::remove_file(&place) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(unwritable(&place, &error)),
+                _ => {}
+            }
+        }
+        self.owned.iter().for_each(|name| remove_leftovers(&self.folder.join(name)));
+        for (temporary, _, name) in &self.written {
+            let place = self.folder.join(name);
+            fs::rename(temporary, &place).map_err(|error| unwritable(&place, &error))?;
+        }
         Ok(())
     }
 
@@ -128,7 +212,7 @@ impl Drop for Batch {
 
 /// Whether a place is a device or a pipe. A rename would put a file in its stead, so it is written at once. `/dev/stdout` is one even if
 /// it leads to a file.
-fn is_stream(place: &Path) -> bool {
+pub(super) fn is_stream(place: &Path) -> bool {
     place.exists() && !place.is_file() || place.is_symlink() && ["/dev", "/proc"].iter().any(|it| place.starts_with(it))
 }
 

@@ -4,12 +4,12 @@ mod batch;
 pub(super) mod carried;
 pub(super) mod changes;
 mod lock;
-mod scratch;
+mod record;
 mod variant;
 
-pub(super) use batch::{Batch, quit};
+pub(super) use batch::{Batch, Place, quit};
 pub(super) use lock::take as lock;
-pub(super) use scratch::Scratch;
+pub(super) use record::{check_file, check_results, read_force, with_force};
 pub(super) use variant::{Sibling, name_of, results_of, siblings, with_variants};
 
 use super::catalogue;
@@ -19,7 +19,7 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_ops::{Limits, Loaded, Source};
 use faultlab_scenario::{AnyScenario, Class, Orders, nearest, sandbox};
 use std::fs;
-use std::io::{self, Read, Write as _};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 /// The scenario files that the paths mean: files as they are, folders with all `*.toml` below them, sorted.
@@ -265,39 +265,27 @@ fn is_same(one: &Path, other: &Path) -> bool {
     one.canonicalize().is_ok_and(|one| other.canonicalize().is_ok_and(|other| one == other))
 }
 
-/// Writes one file, whole or not at all.
+/// The folder of a file, and its name.
+pub(super) fn split(place: &Path) -> super::Result<(&Path, String)> {
+    let no_file = || Failure::input(format!("{} is not a file", place.display()), "give the name of a file");
+    let name = place.file_name().ok_or_else(no_file)?;
+    Ok((place.parent().unwrap_or(Path::new("")), name.to_string_lossy().into_owned()))
+}
+
+/// Writes one file that the user has named.
 pub(super) fn write(place: &Path, text: &str) -> super::Result<()> {
-    let Some(name) = place.file_name() else {
-        return Err(Failure::input(format!("{} is no file", place.display()), "give the name of a file"));
-    };
-    let mut batch = Batch::new(place.parent().unwrap_or(Path::new("")))?;
-    batch.add(&name.to_string_lossy(), |file| file.write_all(text.as_bytes()))?;
+    write_at(place, Place::Named, text)
+}
+
+/// Writes one file, whole or not at all.
+pub(super) fn write_at(place: &Path, kind: Place, content: impl AsRef<[u8]>) -> super::Result<()> {
+    let (folder, name) = split(place)?;
+    let mut batch = Batch::at(folder, kind)?;
+    batch.put(&name, content)?;
     batch.finish()
 }
 
-/// Writes a file and others beside it. If one would replace something else than its own text, none is written.
-pub(super) fn write_new(place: &Path, text: &str, beside: &[(&str, &str)]) -> super::Result<()> {
-    let name = place.file_name().unwrap_or_default().to_string_lossy();
-    if name.is_empty() || beside.iter().any(|(other, _)| *other == name) {
-        let message = format!("the scenario cannot have the name {}", place.display());
-        return Err(Failure::input(message, "choose a name that ends in .toml"));
-    }
-    let folder = place.parent().unwrap_or(Path::new(""));
-    let mut batch = Batch::new(folder)?;
-    for (name, text) in [(&*name, text)].iter().chain(beside) {
-        let path = folder.join(name);
-        // A link that leads nowhere is in the way too.
-        if path.symlink_metadata().is_err() {
-            batch.add(name, |file| file.write_all(text.as_bytes()))?;
-        } else if !(path.is_file() && fs::read(&path).is_ok_and(|bytes| bytes == text.as_bytes())) {
-            let message = format!("{} exists and is different, so nothing was written", path.display());
-            return Err(Failure::input(message, "move it away, or choose another folder with --out"));
-        }
-    }
-    batch.finish()
-}
-
-fn unwritable(path: &Path, error: &io::Error) -> Failure {
+pub(super) fn unwritable(path: &Path, error: &io::Error) -> Failure {
     let help = match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::FileTooLarge | io::ErrorKind::QuotaExceeded => {
             "make room and run the same command again, or choose another folder with --out"

@@ -99,7 +99,7 @@ fn run_seed(arguments: &Arguments, level: Option<&Level>, options: &Options, see
     }
     let name = level.map_or(options.workload(), |level| level.name);
     let place = arguments.out.join(scenario.pattern()).join(name).with_extension("toml");
-    files::write(&place, &scenario.document().text(&[]))?;
+    files::write_at(&place, files::Place::Results, scenario.document().text(&[]))?;
     run::run(&run_arguments(arguments, &place))
 }
 

@@ -14,7 +14,6 @@ use faultlab_api::results;
 use faultlab_check::Verdict;
 use faultlab_core::engine::{Share, Span};
 use faultlab_ops::impact::{self, Ranking};
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 /// Try every single failure of an architecture, and rank the failures
@@ -97,6 +96,7 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     options.every_instance = arguments.every_instance;
     options.cures = arguments.cures;
     let folder = arguments.out.join(loaded.pattern().name()).join(files::results_of(&arguments.file)).join("impact");
+    files::check_results(&folder, |_| !arguments.no_files)?;
     let folder = (!arguments.no_files).then_some(&*folder);
     let Arguments { verbose, json: is_json, markdown: is_markdown, .. } = *arguments;
     let (ranking, verdict, text) = match &arguments.against {
@@ -145,11 +145,10 @@ pub(super) fn run(arguments: &Arguments) -> Result {
 
 fn write(folder: &Path, ranking: &Ranking) -> Result<()> {
     let mut batch = Batch::new(folder)?;
-    let mut add = |name: &str, text: &str| batch.add(name, |file| file.write_all(text.as_bytes()));
-    add(PAGE, &page::html(ranking))?;
-    add("impact.json", &json::pretty(&results::impact::json(ranking, Some(Path::new("")))))?;
+    batch.put(PAGE, page::html(ranking))?;
+    batch.put("impact.json", json::pretty(&results::impact::json(ranking, Some(Path::new("")))))?;
     for row in ranking.rows.iter().chain(&ranking.events) {
-        add(&row.target.file, &ranking.scenario(row)?.text(&[]))?;
+        batch.put(&row.target.file, ranking.scenario(row)?.text(&[]))?;
     }
     batch.finish()
 }

@@ -8,12 +8,11 @@ mod application;
 mod dependency;
 
 use super::Exit;
-use super::files::{self, Scratch};
+use super::files::{Batch, Place};
 use super::output::{self, Failure};
 use application::{Language, Template};
 use dependency::Dependency;
 use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 
 /// Create a crate with an example actor and its test, or an application to test
@@ -108,9 +107,8 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         let dependency = dependency(arguments)?.text(feature);
         files.iter_mut().for_each(|(_, text)| *text = fill(text, name, &dependency));
     }
-    write(name, &files).map_err(|error| {
-        let message = format!("the folder {name} cannot be written: {}", files::said(&error));
-        Failure::input(message, "go to a folder in which you may write, and where there is room")
+    write(name, &files).map_err(|failure| {
+        Failure::input(failure.message(), "go to a folder in which you may write, and where there is room")
     })?;
     output::result(&format!("Wrote {name}. Next:\n\n  cd {name}\n  {}\n", commands.join("\n  ")))?;
     if language.is_some() {
@@ -210,18 +208,10 @@ fn usable(name: &str) -> String {
 }
 
 /// Writes the whole folder, or nothing.
-fn write(name: &str, files: &[(&str, String)]) -> io::Result<()> {
-    let here = Path::new(".");
-    Scratch::remove_leftovers(here);
-    let scratch = Scratch::new(here)?;
-    // Under its own name it could meet a file of the scratch folder, such as `lock`.
-    let draft = scratch.path().join("draft");
-    for (file, text) in files {
-        let place = draft.join(file);
-        fs::create_dir_all(place.parent().unwrap_or(&draft))?;
-        fs::write(place, text)?;
-    }
-    fs::rename(&draft, name)
+fn write(name: &str, files: &[(&str, String)]) -> super::Result<()> {
+    let mut batch = Batch::at(Path::new(name), Place::Working)?;
+    files.iter().try_for_each(|(file, text)| batch.put(file, text))?;
+    batch.finish()
 }
 
 /// The template's text for this crate.

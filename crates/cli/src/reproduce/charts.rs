@@ -8,12 +8,13 @@ use faultlab_core::engine::Span;
 use faultlab_render::charts::{self, Chart, ChartError, Curve, Curves, Format, Known, Laws, Place, Point};
 use faultlab_scenario::study::{By, Figure, Law, Line, Published, Statistic};
 use faultlab_search::explore::study::{Comparison, Measured};
-use std::io::Write as _;
 use std::path::Path;
+
+pub(super) const FOLDER: &str = "studies";
 
 /// Draws and writes every figure of the study.
 pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
-    let folder = out.join("studies");
+    let folder = out.join(FOLDER);
     let mut batch = Batch::new(&folder)?;
     let mut written = Vec::new();
     let mut add = |name: &str, draw: &dyn Fn(Format) -> Result<Chart, ChartError>| -> crate::Result<()> {
@@ -21,7 +22,7 @@ pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
             let chart = draw(format)
                 .map_err(|error| Failure::input(format!("the chart cannot be drawn: {error}"), "report this"))?;
             let name = format!("{name}.{}", format.extension());
-            batch.add(&name, |file| file.write_all(&chart.bytes))?;
+            batch.put(&name, &chart.bytes)?;
             written.push(folder.join(name));
         }
         Ok(())

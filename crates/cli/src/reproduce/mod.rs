@@ -109,6 +109,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         }
         return Ok(Exit::Passed);
     };
+    crate::files::check_results(&arguments.out.join(charts::FOLDER), |file| file.starts_with(name.as_str()))?;
     let jobs = progress::threads(arguments.jobs);
     let sheet = match find(name, arguments.changes().next().is_some())? {
         Known::Study(study) => Sheet::of_study(study, arguments.trials, jobs),

@@ -10,7 +10,7 @@ use super::files::{self, Sibling};
 use super::layout::{FACT, fact, wrapped};
 use super::output::{self, BOLD, Failure, Report as _, styled};
 use super::text::{Run, Table};
-use super::{Exit, programs, text, verify};
+use super::{Exit, junit, programs, text, verify};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{Record, RecordKind};
 use faultlab_ops::{self as ops, Control};
@@ -115,7 +115,6 @@ pub(super) fn seed(text: &str) -> Result<u64, String> {
 
 /// One run, for the table at the end.
 struct Row {
-    path: PathBuf,
     outcome: Result<RunReport, Exit>,
     /// What it means that a self-check broke.
     blame: Option<String>,
@@ -123,8 +122,6 @@ struct Row {
     unpromised: Vec<(&'static str, String)>,
     /// Whether the run was found to be repeatable; passed if this was not checked.
     verified: Exit,
-    /// The same for a CI system, if it is asked for.
-    ci: Option<ci::Outcome>,
 }
 
 pub(super) fn run(arguments: &Arguments) -> super::Result {
@@ -145,9 +142,11 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     }
     let several = paths.len() > 1;
     let mut table = several.then(|| Table::of(&paths)).filter(|_| !arguments.json && !arguments.quiet);
-    for place in arguments.write_explicit.iter().chain(&arguments.junit) {
+    if let Some(place) = &arguments.write_explicit {
         files::keep_inputs(place, &paths)?;
+        files::check_file(place)?;
     }
+    junit::begin(arguments.junit.as_deref(), &paths)?;
     let mut names = OrderedSet::new();
     let mut rows = Vec::new();
     for place in 0..paths.len() {
@@ -160,12 +159,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     if let Some(table) = &mut table {
         output::result(&end(table, &rows, arguments))?;
     }
-    let exit = exit(&rows);
-    if let Some(place) = &arguments.junit {
-        let runs: Vec<_> = rows.into_iter().filter_map(|row| Some((row.path, row.ci?))).collect();
-        files::write(place, &ci::junit(&runs))?;
-    }
-    Ok(exit)
+    Ok(exit(&rows))
 }
 
 /// Runs one scenario and prints what came of it, unless a table will.
@@ -184,6 +178,7 @@ fn one(
     if let Some(ci) = ci.as_ref().filter(|_| arguments.github) {
         ci::annotate(&path, ci);
     }
+    ci.into_iter().for_each(|outcome| junit::note(place, outcome));
     if let (false, Ok(done)) = (is_in_table, &outcome) {
         print(&path, arguments, done, first)?;
     }
@@ -201,7 +196,7 @@ fn one(
     };
     let blame = outcome.as_ref().ok().and_then(|done| text::first_blame(&*done.scenario, &done.report));
     let unpromised = outcome.as_ref().map(|done| text::unpromised(&*done.scenario, &done.report)).unwrap_or_default();
-    Ok(Row { path, outcome: outcome.map(|done| done.report), blame, unpromised, verified, ci })
+    Ok(Row { outcome: outcome.map(|done| done.report), blame, unpromised, verified })
 }
 
 fn runs(rows: &[Row]) -> Vec<Run<'_>> {
@@ -258,8 +253,13 @@ fn simulate(
         None if arguments.verify => programs::check_repeatable(path, &*scenario, "--verify")?,
         None => programs::check(path, &*scenario)?,
     }
+    let planned = arguments.out.join(scenario.pattern()).join(files::results_of(path));
+    let folder = (!arguments.no_files).then(|| unique(planned.clone(), names));
+    if let Some(folder) = &folder {
+        files::check_results(folder, |name| results::NAMES.contains(&name))?;
+    }
     let options = RunOptions { seed: arguments.seed, trace: !arguments.no_files };
-    let (report, took, folder, broken, cut) = std::thread::scope(|scope| -> super::Result<_> {
+    let (report, took, broken, cut) = std::thread::scope(|scope| -> super::Result<_> {
         let shown = !arguments.no_files && !arguments.no_page;
         let states = shown.then(|| scope.spawn(|| explorer::states(&*scenario, &options, arguments.window)));
         let begun = Instant::now();
@@ -277,34 +277,27 @@ fn simulate(
         }
         let broken = first_violation(&report).filter(|_| shown);
         let cut = cut(&report);
-        let folder = match arguments.no_files {
-            true => None,
-            false => {
-                let folder = arguments.out.join(report.pattern).join(files::results_of(path));
-                let planned = folder.clone();
-                let folder = unique(folder, names);
-                // If another scenario of this command has the same name, a link might lead to the wrong page.
-                let siblings = if folder == planned { siblings } else { &[] };
-                // Scripts that set the variable to another language ran before pages knew it, so that is no mistake.
-                let locale = Locale::chosen(arguments.lang).unwrap_or_default();
-                let page = || {
-                    let states = states?;
-                    let states = || Some(states.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
-                    Some(
-                        Ready::new(&*scenario, &options, &report, arguments.window, states)?
-                            .beside(siblings)
-                            .page_in(locale),
-                    )
-                };
-                let again = text::replay(path, &replay(arguments));
-                results::write(&*scenario, &report, page, &folder, &again, arguments.png)
-                    .map_err(|refused| refused.or("--no-files to write nothing"))?;
-                // A folder of scenarios should not keep all their traces in memory.
-                report.trace = None;
-                Some(folder)
-            }
-        };
-        Ok((report, took, folder, broken, cut))
+        if let Some(folder) = &folder {
+            // If another scenario of this command has the same name, a link might lead to the wrong page.
+            let siblings = if *folder == planned { siblings } else { &[] };
+            // Scripts that set the variable to another language ran before pages knew it, so that is no mistake.
+            let locale = Locale::chosen(arguments.lang).unwrap_or_default();
+            let page = || {
+                let states = states?;
+                let states = || Some(states.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+                Some(
+                    Ready::new(&*scenario, &options, &report, arguments.window, states)?
+                        .beside(siblings)
+                        .page_in(locale),
+                )
+            };
+            let again = text::replay(path, &replay(arguments));
+            results::write(&*scenario, &report, page, folder, &again, arguments.png)
+                .map_err(|refused| refused.or("--no-files to write nothing"))?;
+            // A folder of scenarios should not keep all their traces in memory.
+            report.trace = None;
+        }
+        Ok((report, took, broken, cut))
     })?;
     let replayed = programs::explain_stop(&*scenario);
     Ok(Done { scenario, report, took, folder, broken, cut, replayed })

@@ -1,12 +1,11 @@
 //! The files that a run leaves. They belong together: what an earlier run left under these names never stays beside them.
 
-use crate::files::{Batch, Scratch};
+use crate::files::Batch;
 use crate::{Result, programs, sweep_report, text};
 use faultlab_history::history;
 use faultlab_render::charts;
 use faultlab_report::jsonl;
 use faultlab_scenario::{AnyScenario, RunReport};
-use std::io::Write;
 use std::path::Path;
 
 /// The page that shows the run.
@@ -16,9 +15,11 @@ pub(super) const PAGE: &str = "report.html";
 pub(crate) const CARDS: &str = "failure.txt";
 
 /// Every file that a run may leave.
-const NAMES: [&str; 19] = [
+pub(super) const NAMES: [&str; 21] = [
     "summary.json",
     "story.txt",
+    "nodes.log",
+    "tape.jsonl",
     PAGE,
     CARDS,
     "history.jsonl",
@@ -48,14 +49,13 @@ pub(super) fn write(
     png: bool,
 ) -> Result<()> {
     let mut batch = Batch::new(folder)?;
-    Scratch::remove_leftovers(folder);
     NAMES.iter().for_each(|name| batch.without(name));
     std::thread::scope(|scope| {
         let page = scope.spawn(page);
         write_rest(scenario, report, &mut batch, replay, png)?;
         programs::add_files(scenario, &mut batch)?;
         match page.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)) {
-            Some(page) => batch.add(PAGE, |file| file.write_all(page.as_bytes())),
+            Some(page) => batch.put(PAGE, &page),
             None => Ok(()),
         }
     })?;
@@ -79,11 +79,11 @@ fn write_rest(
 
     let data = text::Json::of(scenario, report);
     let summary = crate::json::pretty(&Summary { data, programs: programs::describe(scenario) });
-    batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
+    batch.put("summary.json", &summary)?;
     if !report.failures.is_empty() {
         let cards: Vec<String> =
             report.failures.iter().map(|failure| text::card(scenario, report, failure, replay)).collect();
-        batch.add(CARDS, |file| file.write_all(cards.join("\n").as_bytes()))?;
+        batch.put(CARDS, cards.join("\n"))?;
     }
     if let Some(history) = report.history.as_ref().filter(|history| history.events > 0) {
         batch.add("history.jsonl", |file| history::jsonl::write(history, file))?;
@@ -93,7 +93,7 @@ fn write_rest(
     // A narration alone needs the player, which is in the page.
     let drawing = report.drawing().filter(|drawing| !drawing.panels.is_empty());
     if let Some(drawing) = drawing {
-        batch.add("drawing.json", |file| Ok(serde_json::to_writer(file, drawing)?))?;
+        batch.put("drawing.json", serde_json::to_vec(drawing).expect("a drawing is plain data"))?;
     }
     if png {
         let names = trace.header.nodes.iter().map(|node| node.name.as_str());
@@ -109,7 +109,7 @@ fn write_rest(
         let own = own.map_err(sweep_report::undrawable)?;
         for chart in charts.map_err(sweep_report::undrawable)?.into_iter().chain(own) {
             let name = format!("charts/{}.{}", chart.name, format.extension());
-            batch.add(&name, |file| file.write_all(&chart.bytes))?;
+            batch.put(&name, &chart.bytes)?;
         }
     }
     Ok(())

@@ -96,6 +96,7 @@ impl<'a> Checker<'a> {
         seeds: Range<u64>,
         is_enough: &mut dyn FnMut(&Outcome) -> bool,
     ) -> Result<Runs> {
+        files::check_results(&folder_of(stage), |_| true)?;
         let loaded = self.load(stage, scenario, Class::Written, 0)?;
         let mut options = ops::sweep::Options::default();
         options.seeds = seeds;
@@ -155,7 +156,7 @@ pub(super) fn save(plan: &dyn AnyScenario, folder: &Path, moment: Time) -> Resul
     run::record(plan, &place, folder)?;
     let struck = plan.run(&RunOptions { seed: None, trace: true }).struck;
     // The folder must exist before paths can be made relative to it.
-    files::write(&place, &programs::portable(plan.explicit(&struck), &place).text(&[]))?;
+    files::write_at(&place, files::Place::Results, programs::portable(plan.explicit(&struck), &place).text(&[]))?;
     let millis = moment.as_nanos().div_ceil(1_000_000);
     Ok(format!("{}#cluster&at={}.{:03}", folder.join("report.html").display(), millis / 1_000, millis % 1_000))
 }

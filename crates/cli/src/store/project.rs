@@ -1,15 +1,14 @@
 //! The folder of a learner's store. `store.toml` says how to build and run it, and `progress.txt` names the stages that it has passed.
 
-use crate::Result;
-use crate::files::{self, Batch};
+use crate::files::{self, Batch, Place};
 use crate::layout::fact;
 use crate::output::{self, Failure};
+use crate::{Result, interrupt};
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{Problem, ScenarioError};
 use serde::{Deserialize, Serialize};
-use std::io::Write as _;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 pub(super) const FILE: &str = "store.toml";
 const PROGRESS: &str = "progress.txt";
@@ -55,8 +54,8 @@ impl Project {
     /// The compiler's messages go to standard error.
     pub(super) fn build(&self) -> Result<()> {
         let Some(command) = &self.build else { return Ok(()) };
-        let status = Command::new("sh").args(["-ec", command]).stdin(Stdio::null()).stdout(std::io::stderr()).status();
-        let (why, help) = match status {
+        let built = interrupt::run(Command::new("sh").args(["-ec", command]).stdout(std::io::stderr()));
+        let (why, help) = match built.map(|built| built.status) {
             Ok(status) if status.success() => return Ok(()),
             // The shell's status for a program that it cannot find.
             Ok(status) if status.code() == Some(127) => (status.to_string(), "install the compiler that it names"),
@@ -89,9 +88,9 @@ pub(super) fn start(
     let starter = if run.is_none() { &GO[..] } else { &[(".gitignore", "/out\n")] };
     let is_new = |(name, _): &&(&str, &str)| folder.join(name).symlink_metadata().is_err();
     let written: Vec<(&str, &str)> = starter.iter().filter(is_new).copied().chain([(FILE, &*settings)]).collect();
-    let mut batch = Batch::new(folder)?;
+    let mut batch = Batch::at(folder, Place::Working)?;
     for (name, text) in &written {
-        batch.add(name, |file| file.write_all(text.as_bytes()))?;
+        batch.put(name, text)?;
     }
     batch.finish()?;
     if !tether::CAN_SIMULATE {
@@ -120,5 +119,6 @@ pub(super) fn note(stage: &str, has_passed: bool) -> Result<()> {
     }
     lines.retain(|line| line != stage);
     lines.extend(has_passed.then(|| stage.to_owned()));
-    files::write(Path::new(PROGRESS), &lines.iter().map(|line| format!("{line}\n")).collect::<String>())
+    let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
+    files::write_at(Path::new(PROGRESS), Place::Working, text)
 }

@@ -1,6 +1,7 @@
 //! `faultlab store prove`: all stages, a long sweep, and a page that says what the store has survived.
 
 use super::check::{Checker, save};
+use crate::files::{Batch, Place};
 use crate::layout::fact;
 use crate::numbers::thousands;
 use crate::output::{self, GOOD, styled};
@@ -13,6 +14,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 const FOLDER: &str = "out/store/proof";
+const PAGE: &str = "index.html";
 
 /// Beyond those of any stage's sweep.
 const FIRST_SEED: u64 = 1_000_000;
@@ -26,9 +28,14 @@ fn counted(outcome: &Outcome) -> u64 {
 
 pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let Checker { track, words, .. } = *checker;
-    let place = Path::new(FOLDER).join("index.html");
+    let place = Path::new(FOLDER).join(PAGE);
+    files::check_results(Path::new(FOLDER), |_| true)?;
     // The page of an earlier version must not outlast a failure of this one.
-    let _ = std::fs::remove_file(&place);
+    if place.exists() {
+        let mut batch = Batch::new(Path::new(FOLDER))?;
+        batch.without(PAGE);
+        batch.finish()?;
+    }
     let mut stages = String::new();
     for stage in &track.stages {
         match checker.run_stage(stage, stage.sweep.seeds)? {
@@ -56,7 +63,7 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let numbers = [survived, runs.len() as u64].map(thousands);
     let headline =
         words.fill("This store has survived {1} crashes and partitions in {2} runs.", &[&numbers[0], &numbers[1]]);
-    files::write(&place, &page(&headline, &stages, &runs, wanted, words))?;
+    files::write_at(&place, Place::Results, page(&headline, &stages, &runs, wanted, words))?;
     output::result(&format!(
         "\n{}\n{}",
         styled(GOOD, &headline),
