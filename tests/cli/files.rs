@@ -42,8 +42,8 @@ fn paths_that_hold_no_scenario_say_why() {
       help: did you mean good.toml?
     ");
     insta::assert_snapshot!(said("latin.toml"), @r"
-    error: latin.toml:2: the byte 0xF6 is not valid UTF-8
-      help: save the file as UTF-8
+    error: latin.toml:2: this is not UTF-8 text
+      help: save the file as UTF-8, which Excel calls `CSV UTF-8`; if it is an archive, unpack it
     ");
     insta::assert_snapshot!(said("huge.toml"), @r"
     error: huge.toml is larger than 4 MiB, the most for a scenario

@@ -65,7 +65,7 @@ fn import(files: &[File]) -> Result {
     // A compose file reads the variables that lie beside it.
     let described = files.iter().filter(|file| files.len() == 1 || !file.name.ends_with(".env"));
     let beside = |_: &str, path: &str| {
-        files.iter().find(|file| file.name == path.trim_start_matches("./")).map(|file| file.text.clone())
+        files.iter().find(|file| file.name == path.trim_start_matches("./")).map(|file| Ok(file.text.clone()))
     };
     let mut options = ops::import::Options::default();
     options.beside = Some(&beside);

@@ -112,7 +112,7 @@ pub(super) enum Found {
 
 /// Finds out what a text is; `told` has the last word.
 pub(super) fn find(text: &str, told: Option<Kind>) -> Result<Found, Refusal> {
-    let start = text.trim_start_matches('\u{feff}').trim_start();
+    let start = text.trim_start();
     if start.is_empty() {
         return Err(Refusal::whole("the file is empty", "check how it was exported"));
     }

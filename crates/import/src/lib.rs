@@ -88,7 +88,7 @@ impl Importer {
     /// # Errors
     /// If it cannot be read, or does not go together with those before it.
     pub fn add(&mut self, file: &str, text: &str) -> Result<(), Refusal> {
-        self.take(file, text.trim_start_matches('\u{feff}')).map_err(|refusal| refusal.of(file))?;
+        self.take(file, text).map_err(|refusal| refusal.of(file))?;
         self.files.push(file.to_owned());
         Ok(())
     }

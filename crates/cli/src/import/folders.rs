@@ -48,11 +48,8 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>, skipped: &mut Vec<PathBuf>) 
         } else if path.is_file()
             && (SETTINGS.iter().any(|end| name.ends_with(end)) || folder.ends_with("sites-enabled"))
         {
-            // Any program may have such a file, in any encoding. That must not end the import.
-            match bytes::text(&path, HELP) {
-                Ok(text) if is_other_properties(&name, &text) => {}
-                Ok(_) => found.push(path),
-                Err(_) => skipped.push(path),
+            if !is_other_properties(&path, &name) {
+                found.push(path);
             }
         } else if path.is_file() && (DATA.iter().any(|end| name.ends_with(end)) || package::is_package(&path)) {
             found.push(path);
@@ -62,7 +59,8 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>, skipped: &mut Vec<PathBuf>) 
 }
 
 /// Most such files hold the messages or the build of a program. Those of a config server are named after services.
-fn is_other_properties(name: &str, text: &str) -> bool {
+fn is_other_properties(path: &Path, name: &str) -> bool {
     let is_of_spring = name.starts_with("application") || name.starts_with("bootstrap");
-    name.ends_with(".properties") && !is_of_spring && faultlab_import::recognised(text).is_none()
+    let is_unknown = |text: String| faultlab_import::recognised(&text).is_none();
+    name.ends_with(".properties") && !is_of_spring && bytes::text(path, HELP).is_ok_and(is_unknown)
 }

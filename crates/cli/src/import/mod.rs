@@ -107,15 +107,17 @@ pub(super) fn options() -> import::Options<'static> {
 }
 
 /// The text of a file that a compose file needs, or the names in a folder; none if it is not there.
-fn beside(compose: &str, name: &str) -> Option<String> {
+fn beside(compose: &str, name: &str) -> Option<super::Result<String>> {
     // What comes from a pipe has no folder.
     let path = Path::new(compose).parent().filter(|_| compose != STDIN)?.join(name);
+    files::permit(&path).ok()?;
     if name.ends_with('/') {
-        files::permit(&path).ok()?;
         let entries = std::fs::read_dir(path).ok()?.flatten();
         let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
         names.sort();
-        return Some(names.join("\n"));
+        return Some(Ok(names.join("\n")));
     }
-    if path.is_file() { bytes::text(&path, HELP).ok() } else { None }
+    // A file without a dot in its name may be the program that a container starts.
+    let may_be_binary = !path.file_name()?.as_encoded_bytes().contains(&b'.');
+    path.is_file().then(|| bytes::text(&path, HELP)).filter(|text| text.is_ok() || !may_be_binary)
 }

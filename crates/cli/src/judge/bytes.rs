@@ -1,4 +1,4 @@
-//! From the bytes of a file to its text: unpacked, decoded, and refused by name if it is something else.
+//! From the bytes of a file to its text: unpacked and decoded.
 
 use super::inputs::MOST_BYTES;
 use crate::output::Failure;
@@ -40,25 +40,12 @@ pub(crate) fn text_of(path: &Path, file: impl Read, help: &str) -> Result<String
     if bytes.len() as u64 > MOST_BYTES {
         return Err(too_large(path, help));
     }
-    if let Some((what, help)) = no_text(&bytes) {
-        return Err(Failure::input(format!("{} is {what}", path.display()), help));
-    }
-    decoded(path, bytes)
+    decoded(path, &bytes)
 }
 
-/// What a file is that is no text, by its first bytes, and what to do.
-fn no_text(bytes: &[u8]) -> Option<(&'static str, &'static str)> {
-    const UNPACK: &str = "unpack it first";
-    Some(match bytes {
-        [b'J', b'E', b'P', b'S', b'E', b'N', ..] => {
-            ("Jepsen's binary store", "judge the history.edn that Jepsen writes beside it")
-        }
-        [b'P', b'K', 3, 4, ..] => ("a zip archive", UNPACK),
-        [0xfd, b'7', b'z', b'X', b'Z', 0, ..] => ("packed with xz", UNPACK),
-        [b'B', b'Z', b'h', b'1'..=b'9', ..] => ("packed with bzip2", UNPACK),
-        _ if bytes.get(257..262).is_some_and(|mark| mark == b"ustar") => ("a tar archive", UNPACK),
-        _ => return None,
-    })
+pub(super) fn decoded(path: &Path, bytes: &[u8]) -> Result<String> {
+    let text = faultlab_scenario::decode(&path.display().to_string(), bytes);
+    text.map_err(|error| Failure::input(error.message, error.help))
 }
 
 /// What was packed with gzip or zstd, which the first bytes show; anything else as it is.
@@ -79,27 +66,4 @@ fn unpacked(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
         frame.take(left).read_to_end(&mut unpacked)?;
     }
     Ok(unpacked)
-}
-
-/// The text that the bytes are: UTF-8, or UTF-16 as Windows saves it.
-fn decoded(path: &Path, bytes: Vec<u8>) -> Result<String> {
-    let little = match bytes.as_slice() {
-        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => Some(true),
-        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => Some(false),
-        _ => None,
-    };
-    let text = match little {
-        None => files::text(path, bytes)?,
-        Some(little) => {
-            let unit = |pair: &[u8]| {
-                let pair = [pair[0], pair[1]];
-                if little { u16::from_le_bytes(pair) } else { u16::from_be_bytes(pair) }
-            };
-            let text = char::decode_utf16(bytes.chunks_exact(2).map(unit)).collect::<std::result::Result<String, _>>();
-            let bad = |_| Failure::input(format!("{} is not valid UTF-16", path.display()), "save it as UTF-8");
-            text.map_err(bad)?
-        }
-    };
-    // Files of old editors end their lines with a carriage return alone.
-    Ok(if text.contains('\r') && !text.contains('\n') { text.replace('\r', "\n") } else { text })
 }

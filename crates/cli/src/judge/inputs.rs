@@ -32,7 +32,7 @@ pub(crate) fn read(path: &Path) -> Result<Input> {
     let file = find(path)?;
     let text = bytes::read(&file).map_err(|failure| or_beside(&file, failure))?;
     let mut input = Input::new(file.display().to_string(), text);
-    input.jepsen = run_folder::jepsen_files(file.parent().unwrap_or(Path::new("")));
+    input.jepsen = run_folder::jepsen_files(file.parent().unwrap_or(Path::new("")))?;
     Ok(input)
 }
 

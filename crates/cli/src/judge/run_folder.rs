@@ -1,5 +1,6 @@
 //! The folder that a Jepsen run leaves: which of its files is the history, and how its test was judged.
 
+use crate::Result;
 use faultlab_ops::judge::JepsenFiles;
 use std::fs::File;
 use std::io::Read;
@@ -25,17 +26,24 @@ pub(super) fn beside(path: &Path) -> Option<PathBuf> {
 }
 
 /// The beginnings of the files that tell how the test was judged.
-pub(super) fn jepsen_files(folder: &Path) -> JepsenFiles {
+pub(super) fn jepsen_files(folder: &Path) -> Result<JepsenFiles> {
     let mut files = JepsenFiles::default();
-    files.test = beginning(&folder.join("test.edn")).unwrap_or_default();
-    files.results = beginning(&folder.join("results.edn")).unwrap_or_default();
-    files.log = beginning(&folder.join("jepsen.log")).unwrap_or_default();
-    files
+    files.test = beginning(&folder.join("test.edn"))?;
+    files.results = beginning(&folder.join("results.edn"))?;
+    files.log = beginning(&folder.join("jepsen.log"))?;
+    Ok(files)
 }
 
-fn beginning(file: &Path) -> Option<String> {
-    crate::files::permit(file).ok()?;
+/// Empty if there is no such file.
+fn beginning(file: &Path) -> Result<String> {
     let mut bytes = Vec::new();
-    File::open(file).and_then(|file| file.take(SEARCHED).read_to_end(&mut bytes)).ok()?;
-    Some(String::from_utf8_lossy(&bytes).into_owned())
+    if file.is_file() && crate::files::permit(file).is_ok() {
+        let read = File::open(file).and_then(|file| file.take(SEARCHED).read_to_end(&mut bytes));
+        read.map_err(|error| crate::files::unreadable(file, &error))?;
+    }
+    // The limit may lie within a character.
+    if bytes.len() as u64 == SEARCHED {
+        bytes.truncate(bytes.iter().rposition(u8::is_ascii).map_or(0, |last| last + 1));
+    }
+    super::bytes::decoded(file, &bytes)
 }

@@ -73,7 +73,7 @@ pub(super) struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     pub(super) fn new(text: &'a str) -> Self {
-        Self { text: text.strip_prefix('\u{feff}').unwrap_or(text), at: 0, line: 1 }
+        Self { text, at: 0, line: 1 }
     }
 
     /// The only form of a text, which begins in this line of its file.

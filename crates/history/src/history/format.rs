@@ -27,7 +27,6 @@ impl Format {
     /// # Errors
     /// If it shows none, or if the text is empty.
     pub fn detect(text: &str) -> Result<Self, BadHistory> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let Some((line, head)) = (1..).zip(text.lines()).find(|(_, text)| !text.trim().is_empty()) else {
             return Err(BadHistory::whole("the file is empty", "there is nothing to judge, which is not a pass"));
         };

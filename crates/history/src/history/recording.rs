@@ -31,7 +31,6 @@ impl Recording {
     /// # Errors
     /// The first thing that cannot be read or cannot have happened, with its line.
     pub fn read(text: &str, format: Option<Format>) -> Result<Self, BadHistory> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let format = format.map_or_else(|| Format::detect(text), Ok)?;
         if format == Format::Jsonl && etcd::shows(text) {
             let mut reports = etcd::Reports::default();

@@ -195,7 +195,7 @@ fn a_history_is_the_same_in_every_notation() {
             )
         }),
         each(edn),
-        format!("\u{feff}; a remark\n[{}]", each(edn)),
+        format!("; a remark\n[{}]", each(edn)),
         each(json),
         format!("[\n  {}\n]\n", events.map(json).join(",\n  ")),
     ];

@@ -128,7 +128,7 @@ fn is_name(letter: char) -> bool {
 fn lines(text: &str) -> Vec<(&str, &str)> {
     let fits = |letter: char| is_name(letter) || matches!(letter, '.' | '-');
     let mut found = Vec::new();
-    let mut rest = text.trim_start_matches('\u{feff}');
+    let mut rest = text;
     while let Some(line) = rest.split_inclusive('\n').next() {
         let mut end = line.len();
         if let Some((name, value)) = line.split_once(['=', ':']) {

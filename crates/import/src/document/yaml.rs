@@ -30,7 +30,6 @@ struct Open {
 
 /// The documents of a text that are not empty; at least one, which may be nothing.
 pub(crate) fn read(text: &str) -> Result<Vec<Rc<Node>>, Refusal> {
-    let text = text.trim_start_matches('\u{feff}');
     // The standard wants a bracket that closes a list to stand further right than the key of the list. Docker does not, and people put it
     // below the key.
     parse(text).or_else(|refusal| {

@@ -35,7 +35,7 @@ impl Map {
             let decoded = |text: &str| match (&*object.kind, section) {
                 ("Secret", "data") => {
                     let bytes = BASE64_STANDARD.decode(text.replace(char::is_whitespace, "")).ok()?;
-                    Some(String::from_utf8(bytes).unwrap_or_default())
+                    String::from_utf8(bytes).ok()
                 }
                 _ => Some(text.to_owned()),
             };

@@ -60,8 +60,8 @@ pub(super) struct Records<'t> {
 
 impl<'t> Records<'t> {
     pub(super) fn new(text: &'t str, delimiter: char) -> Self {
-        // A byte-order mark may come first, and the end-of-file mark of DOS last.
-        let rest = text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}');
+        // The end-of-file mark of DOS may come last.
+        let rest = text.trim_end_matches('\u{1a}');
         Self { rest, line: 1, delimiter }
     }
 

@@ -8,6 +8,7 @@ pub use verify::{Comparison, Effect, Measure, Seen, Trials, Verification, verify
 
 use crate::{Control, Error, Result};
 use faultlab_import::{Imported, Importer, Kind, Refusal};
+use std::cell::OnceCell;
 
 /// A file that describes a system.
 #[derive(Clone, Debug)]
@@ -30,7 +31,8 @@ impl File {
 
 /// Reads a file that a compose file needs, such as `.env`. It gets the name of the compose file, and the path from its folder.
 /// For a path that ends in `/`, it may return the names of the files in that folder, one in each line.
-pub type Beside<'a> = &'a dyn Fn(&str, &str) -> Option<String>;
+/// `None` says that there is no such file. An error ends the import.
+pub type Beside<'a> = &'a dyn Fn(&str, &str) -> Option<Result<String>>;
 
 /// How files are read.
 #[derive(Clone, Copy, Default)]
@@ -91,7 +93,10 @@ fn import_all(
         return Err(error(refusal));
     }
     let compose = importer.first_compose_file().map(str::to_owned);
-    let imported = importer.import(&|path| options.beside?(compose.as_deref()?, path));
+    let unreadable = OnceCell::new();
+    let beside = |path: &str| options.beside?(compose.as_deref()?, path)?.map_err(|error| unreadable.set(error)).ok();
+    let imported = importer.import(&beside);
+    unreadable.into_inner().map_or(Ok(()), Err)?;
     let skipped = skipped.into_iter().map(|(_, refusal)| refusal).collect();
     Ok(Import { imported: imported.map_err(|refusal| error(&refusal))?, skipped })
 }

@@ -81,9 +81,7 @@ pub fn judge(input: Input, options: &Options, control: &mut Control) -> Result<R
         let Input { name, jepsen, content } = input;
         let request = request(options)?;
         let ruling = match content {
-            Content::Text(text) => {
-                judge_text(&name, text.trim_start_matches('\u{feff}'), &jepsen, request, options, control)?
-            }
+            Content::Text(text) => judge_text(&name, &text, &jepsen, request, options, control)?,
             Content::Recording(recording) => {
                 control.step(0, Some(1))?;
                 let assessment = judgement::assess_recording(recording, options.model.as_deref(), &request);

@@ -17,17 +17,19 @@ pub(super) fn include(tree: &mut DeTable<'_>, name: &str) -> Result<(), Vec<Prob
         if text.to_ascii_lowercase().ends_with(".csv") && !text.contains('\n') {
             let path = Path::new(name).parent().unwrap_or(Path::new("")).join(&**text);
             let wrong = |(cause, help): (String, &str)| {
-                vec![Problem::new(at, format!("cannot read {}: {cause}", path.display()), help.to_owned())]
+                vec![Problem::new(at.clone(), format!("cannot read {}: {cause}", path.display()), help.to_owned())]
             };
+            let decoded = encoding::decode(&path.display().to_string(), &read(&path).map_err(wrong)?);
+            let decoded = decoded.map_err(|error| vec![Problem::new(at, error.message, error.help)])?;
             // The line feed tells a text from a name, even if the file is empty.
-            *text = (read(&path).map_err(wrong)? + "\n").into();
+            *text = (decoded + "\n").into();
         }
     }
     Ok(())
 }
 
-/// The text of a file, or the cause and the cure.
-fn read(path: &Path) -> Result<String, (String, &'static str)> {
+/// The bytes of a file, or the cause and the cure.
+fn read(path: &Path) -> Result<Vec<u8>, (String, &'static str)> {
     if let Some((cause, help)) = sandbox::refusal(path) {
         return Err((cause.into(), help));
     }
@@ -43,11 +45,5 @@ fn read(path: &Path) -> Result<String, (String, &'static str)> {
     if bytes.len() > MOST_BYTES {
         return Err((format!("it is larger than {} MiB", MOST_BYTES >> 20), "export fewer lines"));
     }
-    Ok(encoding::decode(&bytes).unwrap_or_else(|_| of_code_page(&bytes)))
-}
-
-/// Spreadsheets save files in old code pages. Numbers read the same in all of them, and different words must stay different.
-fn of_code_page(bytes: &[u8]) -> String {
-    let western = |byte: &u8| if *byte == 0x80 { '€' } else { char::from(*byte) };
-    bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars().chain(chunk.invalid().iter().map(western))).collect()
+    Ok(bytes)
 }

@@ -156,7 +156,7 @@ fn read_one(
     schema: &dyn Fn() -> Schema,
 ) -> Result<(Common, Arc<dyn AnyConfigured>), Vec<Problem>> {
     let (mut file, settings) = parse(tree, settings).map_err(|mistakes| worded(mistakes, text, schema))?;
-    let mut comments = text.lines().map_while(|line| line.trim_start_matches('\u{feff}').strip_prefix('#'));
+    let mut comments = text.lines().map_while(|line| line.strip_prefix('#'));
     file.is_regression = comments.any(|comment| comment.trim_start().starts_with(FOUND_BY_TEST));
     let table = |name: &str| tree.get(name).and_then(|table| table.get_ref().as_table());
     settings.about().usual.fill(&mut file, |name, key| table(name).is_some_and(|table| table.contains_key(key)));

@@ -1,10 +1,10 @@
-//! From the bytes of a file to text, as editors on every system save it.
+//! The one place where the bytes of a user's file become text.
 //!
-//! Read without a word: UTF-8 with or without a byte-order mark, UTF-16 of either order with or without one, and the lone carriage
-//! returns of old systems. Other code pages look alike, so they are not guessed: the first byte that is no UTF-8 is named.
+//! A byte-order mark names the encoding. Without one it is UTF-8, unless the format defines another. Code pages look alike, so
+//! none is guessed.
 
 use super::foreign::{self, Unreadable};
-use std::char::decode_utf16;
+use encoding_rs::{UTF_8, WINDOWS_1252};
 
 /// The largest scenario file. No real one is that long, and it is little enough to read from a wrong input, such as a device.
 #[doc(hidden)]
@@ -13,28 +13,9 @@ pub const MOST_BYTES: usize = 4 << 20;
 /// How much of a file that is too large tells what it is.
 const START: usize = 4_000;
 
-/// Files that begin with these bytes are no text.
-const BINARY: [(&[u8], &str); 9] = [
-    (b"\x89PNG", "a PNG picture"),
-    (b"\xff\xd8\xff", "a JPEG picture"),
-    (b"GIF8", "a GIF picture"),
-    (b"%PDF", "a PDF document"),
-    (b"PK\x03\x04", "a ZIP archive or an office document"),
-    (b"\x1f\x8b", "a gzip archive"),
-    (b"\x28\xb5\x2f\xfd", "a Zstandard archive"),
-    (b"\x7fELF", "a program"),
-    (b"MZ", "a program"),
-];
-
-/// The text of the scenario file `name`, with line feeds at the ends of lines. Of a file larger than [`MOST_BYTES`] the beginning is
-/// enough.
+/// The text of the scenario file `name`. Of a file larger than [`MOST_BYTES`] the beginning is enough.
 #[doc(hidden)]
 pub fn text_of(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
-    let is_text = || std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0'));
-    if let Some((_, what)) = BINARY.iter().find(|(magic, _)| bytes.starts_with(magic) && !is_text()) {
-        let help = "give a scenario: a text file in TOML; `faultlab list` names those that there are".into();
-        return Err(Unreadable { message: format!("{name} is {what}, not a scenario"), help });
-    }
     if bytes.len() > MOST_BYTES {
         let start = String::from_utf8_lossy(&bytes[..START]);
         return Err(foreign::recognise(name, &start).unwrap_or_else(|| Unreadable {
@@ -42,39 +23,24 @@ pub fn text_of(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
             help: "check that it is the file that you mean".into(),
         }));
     }
-    let text = decode(bytes).map_err(|wrong| Unreadable { message: format!("{name}{}", wrong.message), ..wrong })?;
-    foreign::recognise(name, &text).map_or_else(|| Ok(with_line_feeds(text)), Err)
+    let text = decode(name, bytes)?;
+    foreign::recognise(name, &text).map_or(Ok(text), Err)
 }
 
-/// The text as it was encoded; a message follows the name of the file.
-pub(crate) fn decode(bytes: &[u8]) -> Result<String, Unreadable> {
-    match bytes {
-        [0xef, 0xbb, 0xbf, rest @ ..] => utf8(rest),
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        // Half of the bytes of Western text in UTF-16 are zero, and none of text in UTF-8 is.
-        [first, 0, ..] if *first != 0 => utf16(bytes, u16::from_le_bytes),
-        [0, second, ..] if *second != 0 => utf16(bytes, u16::from_be_bytes),
-        _ => utf8(bytes),
-    }
-}
-
-fn utf8(bytes: &[u8]) -> Result<String, Unreadable> {
-    let text = std::str::from_utf8(bytes).map_err(|error| {
-        let valid = &bytes[..error.valid_up_to()];
-        let line = valid.iter().filter(|byte| **byte == b'\n').count() + 1;
-        let message = format!(":{line}: the byte 0x{:02X} is not valid UTF-8", bytes[valid.len()]);
-        Unreadable { message, help: "save the file as UTF-8".into() }
-    })?;
-    Ok(text.to_owned())
-}
-
-fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Unreadable> {
-    let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
-    let text: Option<String> = decode_utf16(units).map(Result::ok).collect();
-    text.filter(|text| bytes.len().is_multiple_of(2) && !text.contains('\0')).ok_or_else(|| Unreadable {
-        message: " is not text: it is neither valid UTF-8 nor valid UTF-16".into(),
-        help: "save the file as UTF-8".into(),
+/// The text of the file `name`, without its byte-order mark.
+#[doc(hidden)]
+pub fn decode(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
+    // Java defines ISO-8859-1 for these files. The library has it under the name of its superset.
+    let usual = if name.ends_with(".properties") { WINDOWS_1252 } else { UTF_8 };
+    let (text, encoding, is_malformed) = usual.decode(bytes);
+    // No text has a zero, but archives and UTF-16 without its mark do.
+    let Some(wrong) = text.find(|character| character == '\0' || is_malformed && character == '\u{fffd}') else {
+        return Ok(with_line_feeds(text.into_owned()));
+    };
+    let line = text[..wrong].matches('\n').count() + 1;
+    Err(Unreadable {
+        message: format!("{name}:{line}: this is not {} text", encoding.name()),
+        help: "save the file as UTF-8, which Excel calls `CSV UTF-8`; if it is an archive, unpack it".into(),
     })
 }
 
@@ -101,8 +67,6 @@ mod tests {
         let saved = [
             text.as_bytes().to_vec(),
             [b"\xef\xbb\xbf", text.as_bytes()].concat(),
-            little.clone(),
-            big.clone(),
             [b"\xff\xfe".to_vec(), little].concat(),
             [b"\xfe\xff".to_vec(), big].concat(),
             text.replace('\n', "\r").into_bytes(),
@@ -115,10 +79,17 @@ mod tests {
     }
 
     #[test]
+    fn properties_are_latin_1_unless_a_mark_says_otherwise() {
+        assert_eq!(decode("a.properties", b"a=Gr\xf6\xdfe").unwrap(), "a=Größe");
+        assert_eq!(decode("a.properties", "\u{feff}a=Größe".as_bytes()).unwrap(), "a=Größe");
+    }
+
+    #[test]
     fn what_is_no_text_is_named() {
         let refused = |bytes: &[u8]| text_of("x", bytes).unwrap_err().message;
-        assert_eq!(refused(b"\x89PNG\r\n\x1a\n\0\0"), "x is a PNG picture, not a scenario");
-        assert_eq!(refused(b"a = 1\nb = \"caf\xe9\"\n"), "x:2: the byte 0xE9 is not valid UTF-8");
+        assert_eq!(refused(b"\x89PNG\r\n\x1a\n\0\0"), "x:1: this is not UTF-8 text");
+        assert_eq!(refused(b"a = 1\nb = \"caf\xe9\"\n"), "x:2: this is not UTF-8 text");
+        assert_eq!(refused(b"a\0=\x001\0"), "x:1: this is not UTF-8 text");
         assert!(refused(b"\xff\xfea").contains("UTF-16"));
         assert!(refused(&vec![b'#'; MOST_BYTES + 1]).contains("larger than 4 MiB"));
         let trace = [b"{\"format\":\"faultlab-trace\"}".to_vec(), vec![b' '; MOST_BYTES]].concat();

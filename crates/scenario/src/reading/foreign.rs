@@ -1,10 +1,10 @@
 //! Files of other kinds that are given in place of a scenario: each is named, with the command that reads it.
 
-/// Why a file is no scenario.
+/// Why a file is not text, or not a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct Unreadable {
-    /// What it is, as in "a PNG picture, not text".
+    /// Its name, and what is wrong with it.
     #[doc(hidden)]
     pub message: String,
     /// What to do.

@@ -78,10 +78,9 @@ impl Regressions {
     }
 }
 
-/// The text of a file, without the mark that some editors put before the first letter.
 fn read(file: &Path) -> io::Result<String> {
-    let text = fs::read_to_string(file)?;
-    Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
+    let text = faultlab_scenario::decode(&file.display().to_string(), &fs::read(file)?);
+    text.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.message))
 }
 
 /// A file beside `place` that no other process writes.
