@@ -18,6 +18,7 @@ mod catalogue;
 mod jepsen;
 mod object;
 mod request;
+mod shapes;
 #[cfg(test)]
 mod tests;
 
@@ -220,7 +221,10 @@ pub fn assess_recording(recording: Recording, model: Option<&str>, request: &Req
     let judgement = if history.operations.is_empty() {
         Judgement::unknown("no client asked anything, so there is nothing to judge")
     } else {
-        jepsen::of_elements(subject.name, &history, subject.judge(&history, request)?)
+        // A model's own complaint says more, such as that it has no such operation.
+        let judgement = subject.judge(&history, request)?;
+        shapes::check(subject.name, &history, request)?;
+        jepsen::of_elements(subject.name, &history, judgement)
     };
     let keys = (subject.criterion == Criterion::Consistency).then(|| history.keys());
     let judged = Judged { model: subject.name, operations: history.operations.len(), judgement };

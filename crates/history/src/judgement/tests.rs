@@ -113,3 +113,52 @@ fn models_that_understand_a_history_are_named() {
     assert_eq!(fitting(ZERO)[0], "cas-register");
     assert!(fitting("0 :invoke :txn [[:append :x 1]]; 0 :ok :txn [[:append :x 1]]").contains(&"list-append"));
 }
+
+#[test]
+fn a_value_of_another_shape_is_refused_with_its_line() {
+    // Each case is a first operation, and the invocation and the answer of a second.
+    for (model, first, asked, answer, line) in [
+        ("leased-lock", ":acquire {:owner 1}", ":release {:owner 1}", "nil", 3),
+        ("leased-lock", ":acquire {:owner 1}", ":release 33", "nil", 3),
+        ("leased-lock", ":acquire {:owner 1}", ":release nil", "nil", 3),
+        ("job-queue", ":enqueue 3", ":drain nil", "[]", 4),
+        ("job-queue", ":enqueue 3", ":take nil", "{:job 3}", 4),
+        ("job-queue", ":enqueue {:id 3, :to 4}", ":acknowledge {:id 3}", "nil", 3),
+        ("queue", ":enqueue 3", ":dequeue nil", ":empty", 4),
+        ("queue", ":enqueue 3", ":offer 4", "false", 3),
+        ("unordered-queue", ":enqueue 3", ":dequeue nil", "[3]", 4),
+        ("total-queue", ":enqueue 3", ":drain nil", "[[3]]", 4),
+        ("register", ":write 3", ":read nil", "\"3\"", 4),
+        ("register", ":write 3", ":read :x", "3", 3),
+        ("cas-register", ":write 3", ":cas [\"3\" 4]", "true", 3),
+        ("key-value", ":put 3", ":get nil", "{:value 3}", 4),
+        ("set", ":add 3", ":contains [3]", "true", 3),
+        ("list", ":append 3", ":read nil", "[\"3\"]", 4),
+        ("growing-set", ":add {:message 3}", ":read nil", "[3]", 4),
+        ("multi-register", ":txn [[:w :x 3]]", ":txn [[:r :x nil]]", "[[:r :x \"3\"]]", 4),
+        ("log", ":send [[:send :x 3]]", ":poll [[:poll]]", "[[:poll {:x [[0 \"3\"]]}]]", 4),
+        ("echo", ":echo 3", ":echo 4", "{:reply 4}", 4),
+    ] {
+        let event = |kind: &str, operation: &str, value: Option<&str>| {
+            let (function, input) = operation.split_once(' ').unwrap();
+            format!("{{:process 0, :type {kind}, :f {function}, :value {}}}\n", value.unwrap_or(input))
+        };
+        let text = event(":invoke", first, None)
+            + &event(":ok", first, (model == "leased-lock").then_some("33"))
+            + &event(":invoke", asked, None)
+            + &event(":ok", asked, Some(answer));
+        match assess(&text, None, Some(model), &Request::default()) {
+            Err(NotJudged::Bad(bad)) => assert_eq!(bad.line, line, "{text}{bad:?}"),
+            other => panic!("{text}{other:?}"),
+        }
+    }
+}
+
+#[test]
+fn a_last_read_of_nil_is_no_pass() {
+    let lines =
+        "0 :invoke :add 1; 0 :ok :add 1; 0 :invoke :read nil; 0 :ok :read [1]; 1 :invoke :read nil; 1 :ok :read nil";
+    for model in ["growing-set", "converging-set", "final-set"] {
+        assert_eq!(verdict(model, lines), Verdict::Unknown, "{model}");
+    }
+}

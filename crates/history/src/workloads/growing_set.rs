@@ -71,7 +71,7 @@ struct Contents<'a> {
 }
 
 /// The elements that a read returned; nil if it returned none.
-fn items(answer: &Datum) -> Option<&[Datum]> {
+pub(crate) fn items(answer: &Datum) -> Option<&[Datum]> {
     let inside = ["messages", "value", "elements"].iter().find_map(|name| answer.get(name));
     inside.unwrap_or(answer).items()
 }
@@ -201,6 +201,7 @@ fn kept(history: &History, contents: Contents<'_>, last: &[u32], doubt: &str) ->
         }
     }
     let doubt = (stable == 0).then(|| "no element is known to be in the set and to stay there".to_owned());
+    let doubt = doubt.or_else(|| blank_closing_read(history));
     let late = if stale.len() > 0 { format!("; earlier reads lack {} of them", stale.len()) } else { String::new() };
     let (reads, have) = if last.len() == 1 { ("read", "has") } else { ("reads", "have") };
     let known = counted(stable, "element");
@@ -244,9 +245,19 @@ fn judge_final_one(history: &History) -> Result<Judgement, BadHistory> {
     }
     let late = unread.len();
     let after = || format!("{} acknowledged only after the last read had begun", counted(late, "element"));
-    let doubt = (late > 0).then(after);
+    let doubt = (late > 0).then(after).or_else(|| blank_closing_read(history));
     let pass = format!("the last read has everything that was acknowledged, {} in all", counted(kept.len(), "element"));
     Ok(Findings { classes: vec![lost, unexpected, failed, recovered, unread], doubt, pass }.judgement(history))
+}
+
+/// Reads of nil are left out, which must not hide that the set was empty in the end.
+fn blank_closing_read(history: &History) -> Option<String> {
+    let is_blank = |place: &u32| {
+        let read = &history.operations[*place as usize];
+        history.function(read) == "read" && read.completion.as_ref().is_some_and(|end| end.value == Datum::Nil)
+    };
+    let place = closing_reads(history).into_iter().find(is_blank)?;
+    Some(format!("a last read is nil, which can mean an empty set or no answer ({})", by(history, place)))
 }
 
 /// What is wrong with an element that was read although no `add` can have put it there.
