@@ -25,6 +25,8 @@ fn refusal(error: &serde_json::Error) -> Refusal {
     }
     let said = error.to_string();
     let said = said.split(" at line ").next().unwrap_or_default();
+    // The value that was found in place of the expected one may be a secret.
+    let said = said.rfind(", expected ").map_or(said, |comma| &said[comma + 2..]);
     Refusal::at(
         error.line(),
         format!("this cannot be read as JSON: {said}"),

@@ -23,14 +23,9 @@ pub(super) fn valid(name: &str, other: &str) -> String {
 
 const LONGEST: usize = 60;
 
-/// The last part of an operation's name that says something: `oteldemo.Cart/AddItem` is `AddItem`, `GET /orders/{id}` is `GET-orders-id`.
-/// What looks like a token is left out.
-pub(super) fn of_operation(name: &str) -> String {
-    let is_method = name.contains('/') && !name.contains([' ', '{']) && !name.starts_with('/');
-    let last = if is_method { name.rsplit('/').find(|part| !part.is_empty()).unwrap_or(name) } else { name };
-    let is_token = |word: &&str| word.len() >= 16 && word.matches(char::is_numeric).count() >= 2;
-    let words = last.split(|letter: char| !letter.is_alphanumeric() && letter != '_').filter(|word| !is_token(word));
-    valid(&Vec::from_iter(words).join("-"), "other")
+/// A key, or a dotted path of keys, for a note. The keys of a map may be data, such as e-mail addresses or URLs.
+pub(super) fn of_keys(keys: &str) -> &str {
+    if keys.chars().all(|it| it.is_alphanumeric() || "-_./[]<>".contains(it)) { keys } else { "*" }
 }
 
 /// Names that collide get a letter at their end: numbers mean instances.

@@ -901,3 +901,17 @@ fn a_file_beside_the_sources_is_named() {
     ]);
     assert!(scenario.contains("Guessed to lie beside its jar"), "{scenario}");
 }
+
+#[test]
+fn no_part_of_a_password_a_path_or_an_address_is_written() {
+    let spring = "spring: {application: {name: shop}, data: {redis: {url: 'redis://hunter:hunter?a=hunter@cache'}}}\n\
+                  tenants: {'hunter@example.com': {timeout: 3}}\n";
+    let nginx = "http { server { location /hunter { proxy_pass http://unix:/run/shop.sock:/hunter; } } }";
+    for (file, text) in [("application.yml", spring), ("nginx.conf", nginx)] {
+        let scenario = super::imported(file, text);
+        assert!(!scenario.contains("hunter"), "{scenario}");
+    }
+    let refusal =
+        faultlab::import::Importer::new(None).add("a.json", r#"{"resourceSpans":[{"scopeSpans":["hunter"]}]}"#);
+    assert!(!refusal.unwrap_err().message.contains("hunter"));
+}

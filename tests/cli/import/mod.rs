@@ -320,3 +320,31 @@ fn nginx_loads_only_what_its_image_or_its_command_renders() {
         assert_at(&table, "config.services.edge.calls", &format!("[{{ to = '{called}', timeout = '60s' }}]"));
     }
 }
+
+#[test]
+fn a_file_that_is_not_text_is_refused_wherever_it_is_met() {
+    for file in ["shop/nginx.conf", "shop/.env", "shop/web.env"] {
+        let place = Place::new();
+        place.write("shop/compose.yml", "services:\n  web: {image: acme/web, env_file: web.env}\n");
+        place.write(file, b"\n# Gr\xf6\xdfe\n");
+        let said = place.run(&["import", "shop", "--no-check"]).exits(code::BAD_INPUT).err;
+        assert!(said.contains(&format!("{file}:2: this is not UTF-8 text")), "{said}");
+    }
+}
+
+#[test]
+fn properties_are_read_in_the_encoding_of_java() {
+    let place = Place::new();
+    let text = b"# N\xfacleos\nspring.application.name=shop\nserver.tomcat.threads.max=17\n";
+    place.write("shop/application.properties", text);
+    let scenario = place.run(&["import", "shop", "--no-check"]).exits(code::PASSED).out;
+    assert!(scenario.contains("workers = 17"), "{scenario}");
+}
+
+#[test]
+fn a_correction_of_an_endpoint_that_is_gone_is_refused() {
+    let place = place();
+    place.write("mine.toml", "config.services.edge.endpoints.old.time = '5ms'\n");
+    let said = place.run(&["import", "envoy.yaml", "--corrections", "mine.toml"]).exits(code::BAD_INPUT).err;
+    assert!(said.contains("edge has no endpoint `old`"), "{said}");
+}

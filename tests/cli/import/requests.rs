@@ -7,9 +7,9 @@ use faultlab::import::Importer;
 #[test]
 fn requests_with_one_name_are_told_apart_by_their_path_or_their_caller() {
     let cases = [
-        ("url.path=/api/v1/{}/77", "work-api-prices"),
-        ("graphql.operation.name={}", "work-prices"),
-        ("", "work-for-work-for-web"),
+        ("url.path=/api/v1/{}/77", "request-to-prices"),
+        ("graphql.operation.name={}", "request-prices"),
+        ("", "request-for-request-for-web"),
     ];
     for (subject, endpoint) in cases {
         let trace = |trace: u64| {
@@ -21,8 +21,8 @@ fn requests_with_one_name_are_told_apart_by_their_path_or_their_caller() {
                 + &described(trace, [4, 3], "server", &format!("service.name={store}"), "")
         };
         let table = table_of(&[&(1..=40).map(trace).collect::<String>()]);
-        assert_at(&table, "config.services.web.calls", "['proxy/work-for-web']");
-        assert_at(&table, "config.services.proxy.endpoints.work-for-web.calls", &format!("['catalog/{endpoint}']"));
+        assert_at(&table, "config.services.web.calls", "['proxy/request-for-web']");
+        assert_at(&table, "config.services.proxy.endpoints.request-for-web.calls", &format!("['catalog/{endpoint}']"));
         assert_at(&table, &format!("config.services.catalog.endpoints.{endpoint}.calls"), "['prices']");
     }
 }
@@ -164,10 +164,56 @@ fn a_call_that_is_cancelled_after_the_same_time_has_a_timeout() {
 }
 
 #[test]
-fn the_name_of_an_endpoint_has_no_secret() {
-    let call = |operation, length| Written { operation, ..span(0, 0, "api", "SERVER", 0, length) };
-    let traces = requests(|_| vec![call("POST /hook?token=hunter", 100), call("GET /key/Zk8pQw2LmX9vTt4R", 900)]);
-    assert_at(&table_of(&[&traces]), "config.services.web.calls", "['api/POST-hook', 'api/GET-key']");
+fn no_free_text_of_a_span_is_written() {
+    let tags = [
+        "{}",
+        r#"{"url.path":"/users/hunter","http.request.method":"hunter"}"#,
+        r#"{"db.system":"redis","db.statement":"GET hunter"}"#,
+        r#"{"messaging.system":"kafka","messaging.destination.name":"hunter"}"#,
+        r#"{"url.full":"https://hunter:hun/ter@api/hunter?hunter"}"#,
+        r#"{"db.system":"mysql","server.address":"Password=hunter;Server=db"}"#,
+    ];
+    let names = ["hunter", "GET", "POST /hook/hunter", "mail hunter@example.com", "SELECT 'hunter'", "a.B/hunter"];
+    for (tags, name) in tags.into_iter().flat_map(|tags| names.map(|name| (tags, name))) {
+        for kind in ["SERVER", "CLIENT", "CONSUMER", "PRODUCER", ""] {
+            let service = if matches!(kind, "SERVER" | "CONSUMER") { "api" } else { "web" };
+            let call = |operation, length| Written { operation, ..span(0, 0, service, kind, 0, length) };
+            let job = zipkin(&[Written { trace: 9_999, operation: name, ..span(1, 0, "web", "", 0, 100) }]);
+            let traces = requests(|_| vec![call(name, 100), call("GET /hunter", 900)]) + &job;
+            let scenario = imported("traces.json", &traces.replace("{}", tags));
+            assert!(!scenario.contains("hunter"), "{name} {kind} {tags}\n{scenario}");
+        }
+    }
+}
+
+#[test]
+fn an_endpoint_is_named_after_what_is_known_to_be_a_name() {
+    for (tags, name) in [
+        ("http.request.method=GET http.route=/orders/{id}", "GET-orders-id"),
+        ("rpc.service=shop.Cart rpc.method=AddItem", "AddItem"),
+        ("uri=/owners/{id} outcome=SUCCESS", "owners-id"),
+        ("code.function.name=send_mail", "send_mail"),
+    ] {
+        let trace = |trace: u64| match trace % 2 {
+            0 => described(trace, [1, 0], "server", "service.name=web", ""),
+            _ => {
+                described(trace, [1, 0], "server", "service.name=web", tags)
+                    + &described(trace, [2, 1], "server", "service.name=db", "")
+            }
+        };
+        let table = table_of(&[&(1..=40).map(trace).collect::<String>()]);
+        assert_at(&table, &format!("config.services.web.endpoints.{name}.calls"), "['db']");
+    }
+}
+
+#[test]
+fn endpoints_with_one_title_keep_their_names_when_the_mix_changes() {
+    for (quick, slow) in [(1, 3), (3, 1)] {
+        let call = |operation, length| Written { operation, ..span(0, 0, "api", "SERVER", 0, length) };
+        let traces = requests(|_| [vec![call("GET /b", 100); quick], vec![call("GET /a", 900); slow]].concat());
+        assert_at(&table_of(&[&traces]), "config.services.api.endpoints.GET-local.time", "'100us'");
+        assert_at(&table_of(&[&traces]), "config.services.api.endpoints.GET-local-b.time", "'900us'");
+    }
 }
 
 #[test]
@@ -213,11 +259,11 @@ fn a_batch_of_messages_is_named() {
 #[test]
 fn load_that_only_the_metrics_have_is_shared_as_the_traced_calls_are() {
     let call = |operation, length| Written { operation, ..span(0, 0, "cart", "SERVER", 0, length) };
-    let traces = requests(|trace| vec![if trace % 4 == 0 { call("add", 900) } else { call("count", 100) }]);
+    let traces = requests(|trace| vec![if trace % 4 == 0 { call("put", 900) } else { call("get", 100) }]);
     let series =
         ["web", "cart"].map(|to| format!(r#"{{"metric":{{"client":"user","server":"{to}"}},"value":[1,"2.5"]}}"#));
     let metrics = format!(r#"{{"status":"success","data":{{"resultType":"vector","result":[{}]}}}}"#, series.join(","));
-    assert_at(&table_of(&[&traces, &metrics]), "workload.ask", "{ web = 500, 'cart/count' = 375, 'cart/add' = 125 }");
+    assert_at(&table_of(&[&traces, &metrics]), "workload.ask", "{ web = 500, 'cart/get' = 375, 'cart/put' = 125 }");
     let mut importer = Importer::new(None);
     [traces, metrics].iter().for_each(|text| importer.add("file", text).unwrap());
     assert!(importer.finish(&|_| None).unwrap().contains("their endpoints are a guess"));

@@ -166,14 +166,11 @@ fn operations_that_call_others_become_endpoints() {
          \n\
          # Its call of cards is guessed to be optional, as requests went on after 1 failure.\n\
          [config.services.shop.endpoints]\n\
-         GET      = { time = \"4ms\", calls = [\"stock\"] }\n\
-         POST-pay = { time = \"3ms\", calls = [\"stock\", { to = \"cards\", optional = true }] }"
+         GET  = { time = \"4ms\", calls = [\"stock\"] }\n\
+         POST = { time = \"3ms\", calls = [\"stock\", { to = \"cards\", optional = true }] }"
     );
     let text = imported("traces.json", &zipkin(&spans));
-    assert!(
-        text.contains("pace = { rate = \"10/s\" }\nask  = { \"shop/GET\" = 15, \"shop/POST-pay\" = 5 }\n"),
-        "{text}"
-    );
+    assert!(text.contains("pace = { rate = \"10/s\" }\nask  = { \"shop/GET\" = 15, \"shop/POST\" = 5 }\n"), "{text}");
 }
 
 #[test]
@@ -491,7 +488,7 @@ fn probes_and_jobs_are_no_requests_of_clients() {
     ] {
         let traces = trace(1, "server", "", "a") + &trace(2, kind, attributes, "b");
         assert_eq!(names_of_services(&traces), names);
-        assert_eq!(imported("file", &traces).contains("work of web (1)"), names == "a web");
+        assert_eq!(imported("file", &traces).contains(" of web (1)"), names == "a web");
     }
     assert_eq!(names_of_services(&trace(1, "server", "url.path=/ping", "a")), "a web");
 }
@@ -673,9 +670,10 @@ fn the_later_calls_of_a_loop_are_made_only_after_its_first() {
 #[test]
 fn an_operation_that_fails_far_more_often_is_an_endpoint() {
     let query = span(0, 0, "db", "SERVER", 0, 500);
-    let table =
-        table_of(&[&requests(|trace| vec![query, Written { operation: "export", failed: trace % 2 == 0, ..query }])]);
-    assert_at(&table, "config.services.db.endpoints.export.errors", "'50%'");
+    let table = table_of(&[&requests(|trace| {
+        vec![query, Written { operation: "aggregate", failed: trace % 2 == 0, ..query }]
+    })]);
+    assert_at(&table, "config.services.db.endpoints.aggregate.errors", "'50%'");
 }
 
 #[test]
@@ -759,8 +757,8 @@ fn a_call_through_the_gateway_is_no_request_of_a_client() {
     let spans =
         Vec::from_iter(chain.map(|(service, id)| span(id, id - 1, service, "SERVER", id * 100, 9_000 - id * 1_000)));
     let table = table_of(&[&zipkin(&spans)]);
-    assert_at(&table, "config.services.gateway.endpoints.work.calls", "['orders']");
-    assert_at(&table, "config.services.orders.calls", "['gateway/work-inner']");
+    assert_at(&table, "config.services.gateway.endpoints.request.calls", "['orders']");
+    assert_at(&table, "config.services.orders.calls", "['gateway/request-inner']");
 }
 
 #[test]

@@ -94,7 +94,14 @@ fn without_user(url: &str) -> &str {
     let next = rest.split_once("://").and_then(|(before, _)| before.rsplit_once(','));
     let rest = next.filter(|(_, scheme)| !scheme.contains('@')).map_or(rest, |(first, _)| first);
     let options = rest.find(['?', ';']).and_then(|start| Some(start + rest[start..].find('=')?));
-    rest[..options.unwrap_or(rest.len())].rfind('@').map_or(rest, |at| &rest[at + 1..])
+    let (before, options) = rest.split_at(options.unwrap_or(rest.len()));
+    let lacks_port = before.split_once(':').is_some_and(|(_, port)| port.starts_with(char::is_alphabetic));
+    match before.rfind('@') {
+        Some(at) => &rest[at + 1..],
+        // In `user:pass?a=b@db`, what looks like options is the rest of the password.
+        None if lacks_port && options.contains('@') => "",
+        None => rest,
+    }
 }
 
 /// The alias of what listens on a port.

@@ -91,7 +91,8 @@ impl Ledger {
         let mut ignored = Vec::new();
         for ((kind, path, reason), places) in fields {
             let places = places.into_iter().map(|(file, line)| (shown(file), line)).collect();
-            ignored.push(Ignored { kind: shown(kind), path: path.into_iter().map(shown).collect(), reason, places });
+            let path = path.into_iter().map(|key| crate::names::of_keys(key).to_owned()).collect();
+            ignored.push(Ignored { kind: shown(kind), path, reason, places });
         }
         ignored.order_by_key(|field| (field.reason.is_none(), field.places.len()));
         ignored

@@ -92,10 +92,13 @@ fn host(address: &str) -> &str {
     // A path may have an `@`, and Istio writes `outbound|9080||orders.shop.svc.cluster.local`.
     let authority = address.split(['/', '?']).next().and_then(|rest| rest.rsplit('|').next()).unwrap_or_default();
     if authority.matches(':').count() > 1 && !authority.contains(['@', ',', ';']) {
-        ""
-    } else {
-        Address::of(authority).host
+        return "";
     }
+    let Address { host, port } = Address::of(authority);
+    // A `/` in a password ends the authority early, which leaves the user in place of the host.
+    let is_user = port.is_none() && authority.contains(':') && !authority.contains('@') && address.contains('@');
+    let is_name = host.chars().all(|character| character.is_alphanumeric() || "-_.".contains(character));
+    if is_name && !is_user { host } else { "" }
 }
 
 /// What a caller reaches at a host. `db.shop.svc.cluster.local` is `db` in `shop`, and a number has no name.

@@ -7,7 +7,7 @@ use super::visits::{Caller, To, Visit, visits};
 use super::work;
 use super::{Name, Recording, about, notes, quantile, variants};
 use crate::graph::{Call, Endpoint, Graph, Pace, Service, Target, Way};
-use crate::names::{self, distinct, valid};
+use crate::names::{distinct, valid};
 use crate::numbers::length;
 use crate::{Recorded, Refusal};
 use faultlab_core::engine::Span;
@@ -83,9 +83,7 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
             work
         };
         service.work = work((*name, None));
-        let named =
-            operations.endpoints.get(name).into_iter().flatten().map(|name| names::of_operation(names.get(*name)));
-        let named = distinct(named).into_iter().enumerate();
+        let named = operations.endpoints.get(name).into_iter().flatten().cloned().enumerate();
         service.endpoints =
             named.map(|(place, word)| Endpoint { name: word, work: work((*name, Some(place))) }).collect();
         if !service.has_spans {

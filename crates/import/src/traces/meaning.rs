@@ -2,8 +2,8 @@
 
 use super::Side;
 use super::tags::{
-    ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRAPHQL, GRPC_STATUS, MESSAGING, METHODS, PATHS, STATEMENTS,
-    STATUS, STORES, TRACE_STATE, Tags,
+    ADDRESSES, AGENTS, CAUSES, CLIENT, DESTINATIONS, GRAPHQL, GRPC_STATUS, MESSAGING, PATHS, STATEMENTS, STATUS,
+    STORES, TRACE_STATE, Tags,
 };
 use crate::declared::{is_embedded, is_path_of_probes};
 use crate::words;
@@ -140,22 +140,16 @@ impl Tags<'_> {
         Some(Digest::of(&text) as u32)
     }
 
-    /// What a request asks for beyond its name: an operation of GraphQL, or its method and the words of its path.
-    pub(super) fn subject(&self, side: Side, operation: &str) -> Option<String> {
-        /// A longer part of a path may be a token.
-        const LONGEST: usize = 20;
+    /// What a request asks for beyond its name: an operation of GraphQL, which is a title, or else the words of its path.
+    pub(super) fn subject(&self, side: Side, operation: &str) -> Option<(&str, String)> {
         if let Some(name) = self.first(&[GRAPHQL]).filter(|_| side != Side::Client) {
-            return Some(name.to_owned());
+            return Some((name, String::new()));
         }
         let has_route = operation.split('/').skip(1).any(|part| part.contains(char::is_alphabetic));
         let path = self.path().filter(|_| side == Side::Server && !has_route)?;
-        let is_word = |part: &&str| {
-            (1..=LONGEST).contains(&part.len())
-                && part.bytes().all(|it| it.is_ascii_alphabetic() || b"-_".contains(&it))
-        };
-        let method = self.first(METHODS).filter(|method| !operation.to_uppercase().contains(method));
-        let words = Vec::from_iter(method.into_iter().chain(path.split('/').filter(is_word).take(3)));
-        (!words.is_empty()).then(|| words.join("-"))
+        // Requests for different identifiers are of one kind.
+        let words = path.split('/').filter(|part| !part.is_empty() && !part.contains(char::is_numeric));
+        Some(("", Vec::from_iter(words.take(3)).join("/")))
     }
 
     pub(super) fn calls_store(&self) -> bool {

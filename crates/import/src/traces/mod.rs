@@ -1,7 +1,7 @@
 //! Traces: the best source, because they were measured.
 //!
 //! 1. `otlp`, `jaeger` and `zipkin` read their notations into the same [`Span`]s. `tags` keeps their attributes, and
-//!    `meaning` and `ends` interpret those.
+//!    `meaning`, `titles` and `ends` interpret those.
 //! 2. `parties`, `workloads` and `hosts` name their services. `sidecars` takes out the spans of a mesh,
 //!    `unasked` those of probes and jobs, `queries` those that wrap a query, and `polls` the wait for messages.
 //!    `siblings` nests two spans of one call.
@@ -30,6 +30,7 @@ mod siblings;
 mod sidecars;
 mod tags;
 mod tally;
+mod titles;
 mod unasked;
 mod variants;
 mod visits;
@@ -65,8 +66,14 @@ impl Names {
         place
     }
 
+    /// A name that is shown as `title`. Free text, which may hold secrets, only tells it from others with that title.
+    fn titled(&mut self, title: &str, hidden: &str) -> Name {
+        self.of(&format!("{title}\0{hidden}"))
+    }
+
+    /// What may be shown of a name.
     fn get(&self, name: Name) -> &str {
-        &self.all[name as usize]
+        self.all[name as usize].split('\0').next().unwrap_or_default()
     }
 
     /// Numbers the names by the alphabet, and returns the new number of each.
@@ -122,6 +129,7 @@ pub(super) struct Span {
     is_answered: Option<bool>,
     calls_store: bool,
     has_statement: bool,
+    prepares_statement: bool,
     /// Whether it has several messages.
     is_batch: bool,
     /// Whether it may only wait for messages.
@@ -212,10 +220,8 @@ impl Recording {
         if tags.is_outside() {
             self.outside.insert((span.trace, span.id));
         } else if !(tags.is_of_poll() && span.parent == 0 && span.link.is_none()) {
-            // The query of a URL may hold a secret.
-            let cut = self.names.get(span.operation).split_once('?').map(|(name, _)| name.to_owned());
-            let span = Span { operation: cut.map_or(span.operation, |name| self.names.of(&name)), ..span };
-            let operation = self.names.get(span.operation);
+            // The query of a URL differs from request to request.
+            let operation = &self.names.get(span.operation).split('?').next().unwrap_or_default().to_owned();
             let side = tags.corrected(span.side, operation);
             let subject = tags.subject(side, operation);
             let host = tags.host().filter(|_| side == Side::Client).map(str::to_lowercase);
@@ -223,6 +229,8 @@ impl Recording {
             self.spans.push(Span {
                 length: span.length.min(LONGEST),
                 side,
+                operation: self.names.titled(&tags.title(side, operation), operation),
+                prepares_statement: operation.starts_with("prepare"),
                 is_probe: side != Side::Client && tags.is_of_probe(operation),
                 blames_request: tags.blames_request(),
                 is_cancelled: tags.is_cancelled(),
@@ -236,7 +244,7 @@ impl Recording {
                 request: tags.request(operation).filter(|_| side == Side::Client),
                 instance: of_proxy.map(|instance| self.names.of(instance)).or(span.instance),
                 host: host.map(|host| self.names.of(&host)),
-                subject: subject.map(|subject| self.names.of(&subject)),
+                subject: subject.map(|(title, path)| self.names.titled(title, &path)),
                 ..span
             });
         }

@@ -7,6 +7,7 @@ use super::profile::{Profile, alike};
 use super::tally::Kind;
 use super::visits::Visit;
 use super::{Name, Names, retries};
+use crate::names::{distinct, valid};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cmp::Reverse;
 
@@ -16,8 +17,8 @@ const MOST: usize = 12;
 /// The endpoints of the services.
 #[derive(Debug, Default)]
 pub(super) struct Operations {
-    /// The operations that name the endpoints of a service, the most frequent first. Most services have none.
-    pub(super) endpoints: OrderedMap<Name, Vec<Name>>,
+    /// The names of the endpoints of a service, the most frequent first. Most services have none.
+    pub(super) endpoints: OrderedMap<Name, Vec<String>>,
     /// The endpoint of an operation of a service, by its place.
     places: OrderedMap<(Name, Name), usize>,
 }
@@ -47,26 +48,47 @@ pub(super) fn operations(visits: &[Visit], names: &Names) -> Operations {
             continue;
         }
         let count = |operation: &Name| places[operation].len();
-        for group in &mut groups {
+        for (_, group) in &mut groups {
             group.order_by_key(|operation| (Reverse(count(operation)), names.get(*operation)));
         }
-        groups.order_by_key(|group| (Reverse(group.iter().map(count).sum::<usize>()), names.get(group[0])));
-        groups.truncate(MOST);
-        for (place, group) in groups.iter().enumerate() {
-            operations.places.extend(group.iter().map(|operation| ((service, *operation), place)));
+        let mut endpoints = Vec::from_iter(endpoint_names(&groups, names).into_iter().zip(groups));
+        endpoints.order_by_key(|(name, (_, group))| (Reverse(group.iter().map(count).sum::<usize>()), name.clone()));
+        endpoints.truncate(MOST);
+        for (place, (name, (_, group))) in endpoints.into_iter().enumerate() {
+            operations.places.extend(group.into_iter().map(|operation| ((service, operation), place)));
+            operations.endpoints.entry(service).or_default().push(name);
         }
-        operations.endpoints.insert(service, groups.iter().map(|group| group[0]).collect());
     }
     operations
 }
 
+/// The services that some operations call, and these operations.
+type Group = (OrderedSet<Name>, Vec<Name>);
+
+/// Groups with the same title are named after the services that they call, and then get letters from the quickest to the
+/// slowest. So a saved correction means the same endpoint after the mix of requests has changed.
+fn endpoint_names(groups: &[Group], names: &Names) -> Vec<String> {
+    let titles = Vec::from_iter(groups.iter().map(|(_, operations)| valid(names.get(operations[0]), "other")));
+    let name = |((called, _), title): (&Group, &String)| {
+        let called = Vec::from_iter(called.iter().map(|service| names.get(*service))).join("-");
+        match titles.iter().filter(|other| *other == title).count() {
+            1 => title.clone(),
+            _ if called.is_empty() => format!("{title}-local"),
+            _ => valid(&format!("{title}-to-{called}"), "other"),
+        }
+    };
+    distinct(groups.iter().zip(&titles).map(name))
+}
+
 /// Puts the operations of one service together, each of which comes with the places of its visits.
-fn groups(operations: &OrderedMap<Name, Vec<usize>>, visits: &[Visit]) -> Vec<Vec<Name>> {
+fn groups(operations: &OrderedMap<Name, Vec<usize>>, visits: &[Visit]) -> Vec<Group> {
     let mut by_calls: OrderedMap<OrderedSet<Name>, Vec<(Name, Profile)>> = OrderedMap::new();
     for (name, places) in operations {
         let calls = places.iter().flat_map(|place| &visits[*place].calls);
         let called = calls.map(|call| retries::service(call, visits)).collect();
         by_calls.entry(called).or_default().push((*name, Profile::of(places, visits)));
     }
-    by_calls.into_values().flat_map(alike).collect()
+    let split =
+        |(called, profiles): (OrderedSet<Name>, _)| alike(profiles).into_iter().map(move |it| (called.clone(), it));
+    by_calls.into_iter().flat_map(split).collect()
 }

@@ -5,7 +5,7 @@
 use super::profile::{OFTEN, Profile, alike};
 use super::visits::{Made, To, Visit};
 use super::{Name, Names};
-use crate::names::{of_operation, valid};
+use crate::names::valid;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::cmp::Reverse;
 
@@ -60,11 +60,9 @@ impl Peer {
             group.order_by_key(|query| Reverse(queries[query].calls));
             let mut answers = Answers::default();
             group.iter().for_each(|query| answers.add(&queries[query]));
-            // The rest of a span's name may be a statement with its values.
             let (caller, _, operation, _) = group[0];
-            let verb = names.get(operation).split(' ').next().unwrap_or_default();
             self.endpoints
-                .push((valid(&format!("{}-for-{}", of_operation(verb), names.get(caller)), "other"), answers));
+                .push((valid(&format!("{}-for-{}", names.get(operation), names.get(caller)), "other"), answers));
             self.places.extend(group.into_iter().map(|query| (query, place)));
         }
     }

@@ -8,7 +8,7 @@ fn is_query(span: &Span) -> bool {
 }
 
 /// Leaves one span with a peer for each query that was sent.
-pub(super) fn unnest(Recording { spans, names, .. }: &mut Recording) {
+pub(super) fn unnest(Recording { spans, .. }: &mut Recording) {
     let queries: OrderedSet<_> = spans.iter().filter(|span| is_query(span)).map(|span| (span.trace, span.id)).collect();
     let mut within: OrderedMap<(u128, u128), Vec<usize>> = OrderedMap::new();
     for (place, span) in spans.iter().enumerate().filter(|(_, span)| queries.contains(&(span.trace, span.parent))) {
@@ -23,7 +23,7 @@ pub(super) fn unnest(Recording { spans, names, .. }: &mut Recording) {
         let Some(longest) = inner.iter().map(|child| spans[*child]).max_by_key(|span| span.length) else { continue };
         // A driver prepares a statement within the span that runs it.
         let is_same = outer.has_statement && (longest.request, longest.peer) == (outer.request, outer.peer);
-        if inner.len() == 1 && (is_same || names.get(longest.operation).starts_with("prepare")) {
+        if inner.len() == 1 && (is_same || longest.prepares_statement) {
             spans[inner[0]].side = Side::Inside;
             continue;
         }

@@ -41,6 +41,10 @@ pub(super) const NAMESPACE: &str = "k8s.namespace.name";
 pub(super) const ENVIRONMENTS: &[&str] = &["deployment.environment.name", "deployment.environment"];
 pub(super) const WORKLOADS: &[&str] = &["k8s.deployment.name", "k8s.statefulset.name", "k8s.daemonset.name"];
 pub(super) const METHODS: &[&str] = &["http.request.method", "http.method"];
+pub(super) const ROUTES: &[&str] = &["http.route", "messaging.destination.template"];
+pub(super) const RPC_METHODS: &[&str] = &["rpc.method"];
+pub(super) const VERBS: &[&str] = &["db.operation.name", "db.operation"];
+pub(super) const FUNCTIONS: &[&str] = &["code.function.name", "code.function"];
 pub(super) const GRAPHQL: &str = "graphql.operation.name";
 /// Micrometer has the short names.
 pub(super) const STATUS: &[&str] = &["http.response.status_code", "http.status_code", "status"];
@@ -66,8 +70,11 @@ pub(super) const TRACE_STATE: &str = "w3c.tracestate";
 const OTHERS: &[&str] = &[
     CLIENT,
     "component",
+    "faultlab.operation",
     "messaging.batch.message_count",
     "node_id",
+    "outcome",
+    "uri",
     GRAPHQL,
     "span.kind",
     "telemetry.sdk.language",
@@ -95,6 +102,10 @@ const KNOWN: &[&[&str]] = &[
     CLUSTERS,
     PATHS,
     METHODS,
+    ROUTES,
+    RPC_METHODS,
+    VERBS,
+    FUNCTIONS,
     STATEMENTS,
     AGENTS,
     ENVIRONMENTS,

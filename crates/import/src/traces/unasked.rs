@@ -53,7 +53,7 @@ pub(super) fn remove(Recording { spans, names, notes, proxies, .. }: &mut Record
     let requests = Requests::of(spans);
     let mut doubtful = OrderedSet::new();
     let mut is_unasked = vec![false; spans.len()];
-    let mut counts: OrderedMap<(&str, Name, Name), u64> = OrderedMap::new();
+    let mut counts: OrderedMap<(&str, Name, &str), u64> = OrderedMap::new();
     for &(place, parent) in tree {
         let span = &spans[place];
         is_unasked[place] = match parent {
@@ -63,7 +63,9 @@ pub(super) fn remove(Recording { spans, names, notes, proxies, .. }: &mut Record
                 let title = span.is_probe.then_some(PROBES).or(requests.is_background(span).then_some(BACKGROUND));
                 let is_doubtful = title.is_none() && requests.lack(span) && !proxies.contains(&span.service);
                 doubtful.extend(is_doubtful.then(|| names.get(span.service)));
-                title.inspect(|title| *counts.entry((title, span.service, span.operation)).or_default() += 1).is_some()
+                title
+                    .inspect(|title| *counts.entry((title, span.service, names.get(span.operation))).or_default() += 1)
+                    .is_some()
             }
         };
     }
@@ -75,7 +77,7 @@ pub(super) fn remove(Recording { spans, names, notes, proxies, .. }: &mut Record
         let mut own = Vec::from_iter(counts.iter().filter(|((kind, ..), _)| *kind == title));
         own.order_by_key(|(_, count)| std::cmp::Reverse(**count));
         let shown = own.iter().map(|((_, service, operation), count)| {
-            format!("{} of {} ({count})", crate::names::of_operation(names.get(*operation)), names.get(*service))
+            format!("{} of {} ({count})", crate::names::valid(operation, "other"), names.get(*service))
         });
         notes.extend(listing(title, shown));
     }

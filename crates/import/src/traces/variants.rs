@@ -6,7 +6,6 @@
 use super::profile::{OFTEN, Profile};
 use super::visits::Visit;
 use super::{Name, Names, Recording, Side};
-use crate::names::of_operation;
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// Through how many services in a row the difference between two callers is followed.
@@ -43,7 +42,8 @@ fn split(visits: &mut [Visit], names: &mut Names, word: &str, key: impl Fn(&[Vis
         }
         has_split = true;
         for (key, places) in groups.into_iter().filter_map(|(key, places)| Some((key?, places))) {
-            let name = names.of(&format!("{}-{word}{}", names.get(operation), of_operation(names.get(key))));
+            let title = format!("{}-{word}{}", names.get(operation), names.get(key));
+            let name = names.titled(&title, &format!("{operation} {key}"));
             places.into_iter().for_each(|place| visits[place].operation = name);
         }
     }
@@ -67,6 +67,7 @@ pub(super) fn name_inner_requests(Recording { spans, names, .. }: &mut Recording
         inner.extend((span.side == Side::Server && above.any(|other| is_same(&other))).then_some(place));
     }
     for place in inner {
-        spans[place].operation = names.of(&format!("{}-inner", names.get(spans[place].operation)));
+        let outer = spans[place].operation;
+        spans[place].operation = names.titled(&format!("{}-inner", names.get(outer)), &outer.to_string());
     }
 }

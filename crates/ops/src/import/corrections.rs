@@ -64,7 +64,7 @@ pub fn correct(patterns: &Catalogue, imported: &Imported, corrections: &File) ->
         services.filter(|name| get(&before, &["config", "services", name]).is_none()).cloned().collect();
     let misfit =
         unknown_call(&before, &after).or_else(|| half_a_time(&before, text)).or_else(|| stale_service(&after, &added));
-    if let Some(Misfit { word, message, help }) = misfit {
+    if let Some(Misfit { word, message, help }) = stale_endpoint(&before, &after).or(misfit) {
         let at = text.find(&word).map_or(0..0, |at| at..at + word.len());
         return Err(refused(vec![Problem::new(at, message, help.to_owned())]));
     }
@@ -129,6 +129,21 @@ fn stale_service(after: &Table, added: &[String]) -> Option<Misfit> {
     Some(Misfit { word: name.clone(), message, help })
 }
 
+/// A correction of an endpoint that has another name now would make a new one, which no request reaches.
+fn stale_endpoint(before: &Table, after: &Table) -> Option<Misfit> {
+    let endpoints =
+        |file, service| entries(get(file, &["config", "services", service, "endpoints"])).map(|(name, _)| name);
+    entries(get(before, &["config", "services"])).find_map(|(service, _)| {
+        let imported = Vec::from_iter(endpoints(before, service).cloned());
+        let is_stale = |name: &&String| !imported.contains(name) && !takes_part(after, &format!("{service}/{name}"));
+        let name = endpoints(after, service).find(is_stale)?;
+        let others = if imported.is_empty() { "none".to_owned() } else { imported.join(", ") };
+        let message = format!("{service} has no endpoint `{name}`, and nothing asks for it; it has {others}");
+        let help = "use the name that the import gives it now; a new endpoint needs a call, or a place in `ask`";
+        Some(Misfit { word: name.clone(), message, help })
+    })
+}
+
 fn arrows(file: &Table) -> OrderedSet<String> {
     let mut arrows = OrderedSet::new();
     for (caller, _, list) in changes::lists_of_calls(file) {
@@ -178,14 +193,18 @@ fn replaced(corrections: &DeTable, imported: &Table, text: &str) -> Vec<String> 
     keys
 }
 
-/// Whether a service calls another, or anything asks it.
-fn takes_part(file: &Table, service: &str) -> bool {
+/// Whether anything asks a service or an endpoint such as `shop/pay`, or the service calls another.
+fn takes_part(file: &Table, target: &str) -> bool {
     let lists = changes::lists_of_calls(file);
     let called = lists.iter().flat_map(|(.., list)| changes::calls(list)).flat_map(changes::targets);
     let asked = entries(get(file, &["workload", "ask"])).map(|(name, _)| name.as_str());
     let consumers = entries(get(file, &["config", "queues"])).filter_map(|(_, queue)| queue.get("consumer")?.as_str());
-    let callers = lists.iter().map(|(caller, ..)| *caller);
-    called.chain(asked).chain(consumers).chain(callers).any(|name| name.split('/').next() == Some(service))
+    let callers = lists.iter().filter_map(|(caller, ..)| caller.split('/').next());
+    called
+        .chain(asked)
+        .chain(consumers)
+        .chain(callers)
+        .any(|name| name == target || name.split('/').next() == Some(target))
 }
 
 /// Notes where the key of each header such as `[config.calls]` or `[[fault]]` begins.

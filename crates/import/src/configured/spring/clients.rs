@@ -5,6 +5,7 @@ use super::resilience::{self, Instance, Module};
 use super::setting::Setting;
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::{Backend, Component, hosts, is_front, published_alias};
+use crate::names::of_keys;
 use crate::words::{has, relaxed, states_purpose};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -193,7 +194,9 @@ impl Calls<'_> {
         let peer = self.peers.named(instance.name()).filter(|_| instance.is_own())?;
         let index = self.add("", instance.name())?;
         if !self.caller.environment().any(|(name, value)| hosts(name, value).contains(&peer)) {
-            self.caller.notes.push(format!("Its call of {peer} is guessed from the name of `{}`.", instance.path));
+            self.caller
+                .notes
+                .push(format!("Its call of {peer} is guessed from the name of `{}`.", of_keys(&instance.path)));
         }
         Some(index)
     }
@@ -262,9 +265,11 @@ impl Calls<'_> {
             setting.ignore("the call goes to the service with this name here, and not through the gateway");
         }
         if is_outside {
-            self.caller
-                .notes
-                .push(format!("Its call of the outside host {} is guessed from `{}`.", backend.name, setting.path));
+            self.caller.notes.push(format!(
+                "Its call of the outside host {} is guessed from `{}`.",
+                backend.name,
+                of_keys(&setting.path)
+            ));
         }
         setting.text();
         if address.is_variable() {

@@ -284,8 +284,9 @@ fn is_special_route(block: &Node) -> bool {
 /// The host and the port of a target such as `http://shop:80/cart` or `http://shop$request_uri`.
 fn address(target: &str) -> &str {
     let rest = target.split_once("://").map_or(target, |(_, rest)| rest);
+    // The path of the request follows that of the socket, as in `unix:/run/shop.sock:/cart`.
     if rest.starts_with("unix:") {
-        return rest;
+        return rest.match_indices(':').nth(1).map_or(rest, |(end, _)| &rest[..end]);
     }
     let end = ["/", "$request_uri", "$uri", "$1"].iter().filter_map(|path| rest.find(path)).min();
     rest[..end.unwrap_or(rest.len())].rsplit('@').next().unwrap_or_default()
