@@ -34,10 +34,7 @@ pub(super) fn table(text: &str) -> Result<Csv<'_>, CsvError> {
         };
         return Err(CsvError::new(row.line, cause, CURE));
     }
-    // Spreadsheets put quotes around a decimal comma too, so `"1,200"` needs other evidence.
-    let has_commas =
-        rows.iter().flat_map(|row| &row.cells).any(|cell| cell.contains(',') && numbers::unit(cell).is_some());
-    Ok(Csv::new(header, rows, (delimiter == ',' && !has_commas).then_some(Separator::Point)))
+    Ok(Csv::new(header, rows, delimiter))
 }
 
 /// Whether a row has the types of the columns, as ClickHouse writes them below their names.

@@ -1,6 +1,6 @@
 //! Tables in CSV files, as people and spreadsheets save them.
 //!
-//! The reader finds the delimiter and the decimal separator by itself. It skips a byte-order mark, title lines, comments and empty
+//! The reader finds the delimiter and the decimal separator by itself. It skips title lines, comments and empty
 //! rows. What it cannot read without guessing is an error with a line, a cause and a cure.
 //!
 //! ```
@@ -16,7 +16,6 @@ mod layout;
 mod memo;
 mod numbers;
 mod records;
-mod remarks;
 mod series;
 #[cfg(test)]
 mod tests;
@@ -51,8 +50,8 @@ pub struct Csv<'t> {
     rows: Vec<Record<'t>>,
     /// What the numbers of all columns prove.
     proved: Option<Separator>,
-    /// What files with this delimiter usually have.
-    customary: Option<Separator>,
+    /// Whether commas divide the columns. Such files have decimal points.
+    has_commas_between: bool,
 }
 
 /// Why a file cannot be read.
@@ -108,17 +107,23 @@ impl<'t> Csv<'t> {
         if rows.is_empty() {
             return Err(CsvError::new(header.line, "no row follows the header", "add the data below it"));
         }
-        Ok(Self::new(header, rows, (delimiter == ',').then_some(Separator::Point)))
+        Ok(Self::new(header, rows, delimiter))
     }
 
-    fn new(header: Record<'t>, rows: Vec<Record<'t>>, customary: Option<Separator>) -> Self {
+    fn new(header: Record<'t>, rows: Vec<Record<'t>>, delimiter: char) -> Self {
         let proved = Separator::proved_by(rows.iter().flat_map(|row| &row.cells).map(|cell| &**cell));
-        Self { header, rows, proved, customary }
+        Self { header, rows, proved, has_commas_between: delimiter == ',' }
     }
 
     /// The names of the columns. A name may be empty, as that of the index that pandas writes.
     pub fn names(&self) -> impl ExactSizeIterator<Item = &str> {
         self.header.cells.iter().map(|name| &**name)
+    }
+
+    /// Whether commas divide the columns, so that `"1,3"` may be a list as well as a number.
+    #[doc(hidden)]
+    pub fn has_commas_between(&self) -> bool {
+        self.has_commas_between
     }
 
     /// The line of the header.
@@ -200,28 +205,6 @@ impl<'t> Csv<'t> {
         })
     }
 
-    /// A remark on a cell with two readings, unless another number of its column proves one, or it has the usual form of its file.
-    #[doc(hidden)]
-    pub fn guess(&self, column: usize) -> Option<String> {
-        let numbers = || self.values(column).map(|cell| numbers::split_unit(cell).0);
-        let chosen = self.separator(column);
-        let is_usual = self.customary == Some(chosen) && numbers().all(|number| number.contains('.'));
-        let is_unusual = self.customary == Some(Separator::Point) || self.proved == Some(Separator::Unknown);
-        if chosen == Separator::Comma
-            && is_unusual
-            && let Some(number) = numbers().find(|it| it.contains(','))
-        {
-            return Some(format!("; {} is read as {}, and not as a list", quoted(number), chosen.read(number).ok()?));
-        }
-        if is_usual || Separator::proved_by(numbers()).is_some() {
-            return None;
-        }
-        let other = if chosen == Separator::Point { Separator::Comma } else { Separator::Point };
-        let readings = |number| Some((number, chosen.read(number).ok()?, other.read(number).ok()?));
-        let (number, one, other) = numbers().filter_map(readings).find(|(_, one, other)| one != other)?;
-        Some(format!("; {} is read as {one}, and not as {other}", quoted(number)))
-    }
-
     fn cells(&self, column: usize) -> impl ExactSizeIterator<Item = &str> {
         self.rows.iter().map(move |row| row.cell(column))
     }
@@ -237,12 +220,12 @@ impl<'t> Csv<'t> {
         if let Some(proved) = Separator::proved_by(numbers.iter().copied()) {
             return proved;
         }
-        // Another column may hold lists such as `1,2` or versions such as `1.5`, so it cannot overrule this one.
-        match (self.proved, Separator::implied_by(&numbers, self.customary), self.customary) {
-            (Some(proved), ..) if proved.shrinks(&numbers) => Separator::Unknown,
-            (Some(proved), ..) => proved,
-            (_, Some(implied), Some(customary)) if implied != customary => Separator::Unknown,
-            (_, implied, customary) => implied.or(customary).unwrap_or(Separator::Unknown),
+        let is_usual = self.has_commas_between && numbers.iter().all(|number| number.contains('.'));
+        match self.proved {
+            // Another column may hold lists such as `1,2` or versions such as `1.5`, so it cannot overrule this one.
+            Some(proved) if !proved.shrinks(&numbers) => proved,
+            None if is_usual => Separator::Point,
+            _ => Separator::Unknown,
         }
     }
 

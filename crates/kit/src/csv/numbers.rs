@@ -45,39 +45,6 @@ impl Separator {
         }
     }
 
-    /// The separator of a column with both `250` and `1,200`. A format that pads 1.2 with zeros would pad 250 too.
-    pub(super) fn implied_by(numbers: &[&str], customary: Option<Self>) -> Option<Self> {
-        // Beside `250`, `251,125` is of the same size only if it has decimals.
-        let whole = numbers
-            .iter()
-            .filter_map(|number| number.parse::<u16>().ok())
-            .filter(|it| (10..1000).contains(it))
-            .max()?;
-        let is_near = |number: &&str, mark| {
-            number
-                .split_once(mark)
-                .is_some_and(|(it, _)| it.parse().is_ok_and(|it: u16| it.abs_diff(whole) <= whole / 2))
-        };
-        for (mark, separator) in [('.', Self::Point), (',', Self::Comma)] {
-            let marked = || numbers.iter().filter(|number| number.contains(mark));
-            if 2 * marked().filter(|number| is_near(number, mark)).count() > marked().count() {
-                // Real decimals would not all have three digits, so `12` may as well be a dip among thousands.
-                let is_dip = customary != Some(separator) && 2 * marked().count() > numbers.len();
-                return Some(if is_dip { Self::Unknown } else { separator });
-            }
-        }
-        numbers.iter().find(|number| matches!(number.parse(), Ok(100..1000_u16)))?;
-        let padded = numbers.iter().find_map(|number| match number.as_bytes() {
-            [_, b',', _, _, b'0'] => Some(Self::Point),
-            [_, b'.', _, _, b'0'] => Some(Self::Comma),
-            _ => None,
-        });
-        // Beside `250`, `1.234` proves nothing, but it is too likely 1234 to be read by custom.
-        padded.or_else(|| {
-            numbers.iter().any(|number| matches!(number.as_bytes(), [_, b'.', _, _, _])).then_some(Self::Unknown)
-        })
-    }
-
     /// Whether the numbers with decimals would be far smaller than the whole ones, as 1.405 is beside 713.
     pub(super) fn shrinks(self, numbers: &[&str]) -> bool {
         let mark = if self == Self::Comma { ',' } else { '.' };

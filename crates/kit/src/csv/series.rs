@@ -4,8 +4,8 @@ use super::dates::Timestamp;
 use super::layout::{CURE, is_time, is_unix_time, is_value, table};
 use super::numbers;
 use super::units::{self, SECOND};
-use super::{Csv, CsvError, DELIMITERS, SAMPLE, times};
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use super::{Csv, CsvError, DELIMITERS, SAMPLE, quoted, times};
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Span};
 
 /// The rates of a table, and how they were found.
@@ -28,12 +28,14 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     csv.join_date_and_clock();
     let (time, rate) = csv.time_and_rate()?;
     csv.refuse_units_apart([time, rate])?;
-    csv.refuse_unit_above(text, rate)?;
+    csv.refuse_factor_above(text, rate)?;
     csv.refuse_unit_of_time_above(text, time)?;
     let times = csv.timeline(time)?;
     csv.refuse_several_series(&times)?;
-    let remarks = csv.remarks(text, time, rate, &times);
-    let rows = times.into_iter().zip(csv.rates(rate, time)?).zip(csv.lines());
+    let period = csv.period(text, rate, time);
+    let rates = csv.rates(rate, period)?;
+    csv.refuse_doubtful_rows()?;
+    let rows = times.into_iter().zip(rates).zip(csv.lines());
     let mut points: Vec<_> = rows.filter_map(|((time, rate), line)| Some((time, line, rate?))).collect();
     let counts = [
         (csv.rows.len() - points.len(), "rows without a rate"),
@@ -49,14 +51,40 @@ pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
         ));
     }
     let points = points.into_iter().map(|(time, _, rate)| (time, rate)).collect();
-    let repairs = csv.repairs(text, &counts) + &remarks;
+    let repairs = csv.repairs(text, &counts) + &csv.ignored(text, [time, rate]);
     Ok(Series { points, column: csv.describe(rate), repairs })
 }
 
 impl Csv<'_> {
     /// The lines of its text above the header.
-    pub(super) fn titles<'t>(&self, text: &'t str) -> impl Iterator<Item = &'t str> {
+    fn titles<'t>(&self, text: &'t str) -> impl Iterator<Item = &'t str> {
         text.lines().take(self.header.line - 1)
+    }
+
+    /// A remark that names the first few titles and unused columns.
+    fn ignored(&self, text: &str, used: [usize; 2]) -> String {
+        const NAMED: usize = 4;
+        let titles = self.titles(text).filter(|line| line.contains(char::is_alphabetic));
+        let others = (0..self.names().len()).filter(|column| !used.contains(column));
+        let named = others.filter(|column| !self.header.cell(*column).is_empty());
+        let titles = titles.map(|line| format!("the line {}", quoted(line)));
+        let parts: Vec<String> = titles.chain(named.map(|column| self.describe(column))).collect();
+        match parts.len() {
+            0 => String::new(),
+            1..=NAMED => format!("; ignored: {}", parts.join(", ")),
+            _ => format!("; ignored: {} and more", parts[..NAMED].join(", ")),
+        }
+    }
+
+    /// Refuses a row that may be a header, or several rows.
+    fn refuse_doubtful_rows(&self) -> Result<(), CsvError> {
+        if self.header.filled() == 0 && self.rows[0].cells == ["0", "1"] {
+            let cause = "`0,1` can be a time and a rate, or the names that pandas gives to columns";
+            return Err(CsvError::new(self.rows[0].line, cause, "begin the file with the header `time,rps`"));
+        }
+        let Some(row) = self.rows.iter().find(|row| row.last_line > row.line) else { return Ok(()) };
+        let cause = format!("the lines up to {} can be one quoted cell, or rows between stray quotes", row.last_line);
+        Err(CsvError::new(row.line, cause, "write each row in one line"))
     }
 
     /// Makes one column of a column of dates and a column of times of day.
@@ -184,19 +212,12 @@ impl Csv<'_> {
         Ok(())
     }
 
-    /// A title such as `Requests per minute` may be about the rates, or about something else.
-    fn refuse_unit_above(&self, text: &str, rate: usize) -> Result<(), CsvError> {
-        if !self.has_numbers(rate) {
-            return Ok(());
-        }
-        let has_own = units::period(self.header.cell(rate)).is_some();
-        let has_unit = |line: &str| {
-            let has_period = !has_own && units::period(line).is_some_and(|it| it != SECOND);
-            has_period || units::thousandths(line) != 1_000
-        };
-        let Some(index) = self.titles(text).position(has_unit) else { return Ok(()) };
-        let cause = format!("the rates in {} can be per second, or have the unit of this line", self.describe(rate));
-        Err(CsvError::new(index + 1, cause, "write the unit into the column's name, as in `requests per minute`"))
+    /// A title such as `In thousands` may be about the rates, or about something else.
+    fn refuse_factor_above(&self, text: &str, rate: usize) -> Result<(), CsvError> {
+        let index = self.titles(text).position(|line| units::thousandths(line) != 1_000);
+        let Some(index) = index.filter(|_| self.has_numbers(rate)) else { return Ok(()) };
+        let cause = format!("{} can count single requests, or have the unit of this line", self.describe(rate));
+        Err(CsvError::new(index + 1, cause, "write whole numbers, and remove this line"))
     }
 
     /// The same for a title such as `Time in minutes`.
@@ -274,66 +295,45 @@ impl Csv<'_> {
         if has_no_unit && has_steps_of_days && times.iter().all(|time| serial_dates.contains(time)) {
             return Err(self.error(0, column, "can mean seconds or a spreadsheet's date", times::CURE));
         }
+        // The hours and the fractions of a day end by 24.
+        if has_no_unit && times.len() >= 6 && times.iter().all(|time| *time <= Span::from_secs(24)) {
+            let cause = format!("{} can count seconds, or hours or days", self.describe(column));
+            return Err(CsvError::new(self.header.line, cause, "name it as in `time (s)` or `time (h)`"));
+        }
         Ok(times)
     }
 
-    /// Grafana chooses a prefix for each cell, so `kx/s` beside `x/s` has a factor even if `x` is not known.
-    fn refuse_unknown_prefixes(&self, column: usize) -> Result<(), CsvError> {
-        let all: OrderedSet<&str> = self.values(column).filter_map(numbers::unit).collect();
-        let without_prefix = |unit: &'_ str| {
-            let rest = unit.strip_prefix(units::PREFIXES)?.trim_start();
-            rest.starts_with(char::is_alphabetic).then(|| rest.to_owned())
-        };
-        let mut stems: OrderedMap<String, usize> = OrderedMap::new();
-        all.iter().filter_map(|unit| without_prefix(unit)).for_each(|stem| *stems.entry(stem).or_default() += 1);
-        let has_prefix = |unit: &&&str| {
-            let is_prefixed = without_prefix(unit).is_some_and(|stem| all.contains(&*stem) || stems[&stem] > 1);
-            is_prefixed && units::thousandths(unit) == 1_000 || units::has_unknown_scale(unit)
-        };
-        let Some(unit) = all.iter().find(has_prefix) else { return Ok(()) };
-        let row = self.cells(column).position(|cell| numbers::unit(cell) == Some(unit)).unwrap_or(0);
-        Err(self.error(row, column, "can count single requests or multiples", "write the whole number"))
-    }
-
-    /// The time in which the plain numbers of a column of rates count.
-    pub(super) fn period(&self, column: usize, time: usize) -> i128 {
+    /// The time in which the plain numbers of a column count, if the file states it.
+    fn period(&self, text: &str, column: usize, time: usize) -> Option<i128> {
         let name = self.header.cell(column);
         // Kibana writes `@timestamp per 30 seconds` beside `Count`.
         let of_times = units::period(self.header.cell(time)).filter(|_| name.split(' ').next() == Some("Count"));
-        units::period(name).or(of_times).unwrap_or(SECOND)
+        // Faultlab's own notation has the header `time,rate`, or none and lengths of time. An export has dates or titles.
+        let is_bare = self.header.filled() == 0 && !self.has_timestamps(time) && !self.values(time).any(is_unix_time);
+        let is_own = (is_bare || name.eq_ignore_ascii_case("rate"))
+            && !self.titles(text).any(|line| line.contains(char::is_alphabetic))
+            && self.values(column).filter_map(numbers::unit).filter_map(units::period).all(|it| it == SECOND);
+        units::period(name).or(of_times).or((is_own || units::is_query_of_rate(name)).then_some(SECOND))
     }
 
-    fn rates(&self, column: usize, time: usize) -> Result<Vec<Option<Rate>>, CsvError> {
+    fn rates(&self, column: usize, period: Option<i128>) -> Result<Vec<Option<Rate>>, CsvError> {
         let separator = self.separator(column);
         let name = self.header.cell(column);
-        if units::is_name_of_counts(name) && self.has_numbers(column) {
-            let cause = format!("{} can count each second or a longer time", self.describe(column));
-            return Err(CsvError::new(self.header.line, cause, "name it as in `requests per minute`"));
-        }
-        let bucket = units::period(self.header.cell(time)).filter(|bucket| *bucket != SECOND);
-        if bucket.is_some_and(|bucket| bucket != self.period(column, time))
-            && units::period(name).is_none()
-            && self.has_numbers(column)
-        {
-            let cause =
-                format!("{} can count each second, or the time in {}", self.describe(column), self.describe(time));
-            return Err(CsvError::new(
-                self.header.line,
-                cause,
-                "name it as in `requests per second` or `requests per 30 minutes`",
-            ));
-        }
         if units::has_unknown_scale(name) && self.has_numbers(column) {
             let cause = format!("{} can count single requests or multiples", self.describe(column));
-            return Err(CsvError::new(self.header.line, cause, "write whole numbers under a name such as `requests`"));
+            return Err(CsvError::new(self.header.line, cause, "write whole numbers under a name such as `rps`"));
         }
         if let Some(row) = self.cells(column).position(|cell| cell == "-") {
             return Err(self.error(row, column, "can mean zero or a gap", "write 0, or leave the cell empty"));
         }
-        let period = self.period(column, time);
+        let has_factor = |unit: &str| units::has_unknown_prefix(unit) || units::has_unknown_scale(unit);
+        if let Some(row) = self.cells(column).position(|cell| numbers::unit(cell).is_some_and(has_factor)) {
+            return Err(self.error(row, column, "can count single requests or multiples", "write the whole number"));
+        }
         let of_column = units::thousandths(name);
         let rate = |quantity: numbers::Quantity| {
-            let period = if quantity.unit.is_empty() { period } else { units::period(quantity.unit)? };
+            let period =
+                if quantity.unit.is_empty() { period.unwrap_or(SECOND) } else { units::period(quantity.unit)? };
             let factor = if quantity.unit.is_empty() { of_column } else { units::thousandths(quantity.unit) };
             // Grafana's units of traffic count no requests.
             let is_traffic = quantity.unit.to_lowercase().ends_with("b/s");
@@ -343,9 +343,14 @@ impl Csv<'_> {
                 millihertz => format!("{}.{:03}/s", millihertz / 1_000, millihertz % 1_000).parse().ok(),
             }
         };
-        let rates = self.read(column, |cell| {
-            rate(separator.quantity(cell)?).ok_or_else(|| ("is not a rate of requests".into(), CURE))
-        })?;
-        self.refuse_unknown_prefixes(column).map(|()| rates)
+        self.read(column, |cell| match separator.quantity(cell)? {
+            // Zero is the same in all units.
+            quantity if quantity.unit.is_empty() && period.is_none() && quantity.billionths != Some(0) => Err((
+                "can be the requests of one second, or a count over a longer time, such as a running total".into(),
+                "name the column as in `requests per second` or `requests per 5 minutes`; of a running total, \
+                 export the rate",
+            )),
+            quantity => rate(quantity).ok_or_else(|| ("is not a rate of requests".into(), CURE)),
+        })
     }
 }

@@ -5,9 +5,6 @@ pub(super) const MINUTE: i128 = 60 * SECOND;
 pub(super) const HOUR: i128 = 60 * MINUTE;
 pub(super) const DAY: i128 = 24 * HOUR;
 
-/// The letters that may stand for a factor before a unit.
-pub(super) const PREFIXES: [char; 7] = ['m', 'k', 'K', 'M', 'G', 'B', 'µ'];
-
 /// The length of a unit of time, given in lower case.
 pub(super) fn length(unit: &str) -> Option<i128> {
     Some(match unit {
@@ -71,37 +68,24 @@ pub(super) fn period(text: &str) -> Option<i128> {
     })
 }
 
-/// Words for a longer time than a second, in the languages of the usual spreadsheets. Those with a `*` may go on.
-const LONGER_TIMES: &str = "increase rph rpd min minut* минут* hour* hr stund* stündlich heure* hora hore ora uur час* day days daily \
-    tag täglich jour día dia giorno dag день сутки week weekly woche month monthly mo monat mois mes year jahr";
-
-/// Whether a name says that its numbers are counts within a time, as `increase(x[1m])` and `hourly requests` do, and not in which.
-pub(super) fn is_name_of_counts(name: &str) -> bool {
-    let is_time = |word: &String| {
-        let fits = |known: &str| known.strip_suffix('*').map_or(word == known, |start| word.starts_with(start));
-        LONGER_TIMES.split_whitespace().any(fits) || word.contains(['分', '時', '时', '日', '天', '月', '분'])
-    };
-    // `increase(x[1m]) / 60` counts each second.
-    let is_divided = name.contains(')') && name.rsplit(')').next().is_some_and(|end| end.contains('/'));
-    // As in `requests per shift`, `reqpermin` and Datadog's `as_count()`.
-    let signs = [" per ", " pro ", "permin", "perhour", "perday", "as_count", "count_over_time"];
-    let has_sign = signs.iter().any(|sign| name.to_lowercase().contains(sign)) && !name.contains("rate(");
-    let words = words(name);
-    // As in `calls/0.5h`.
-    let has_length = words.contains(&"per".to_owned())
-        && words.windows(2).any(|pair| pair[0].parse::<u16>().is_ok() && length(&pair[1]).is_some());
-    (has_sign || has_length || words.iter().any(is_time)) && period(name).is_none() && !is_divided
+/// Whether a name is a query of Prometheus for a rate per second, such as `sum(rate(requests_total[5m]))`.
+pub(super) fn is_query_of_rate(name: &str) -> bool {
+    let is_computed = name.split(')').skip(1).any(|rest| rest.trim_start().starts_with(['/', '*']));
+    name.split_once("rate(").is_some_and(|(_, series)| series.contains('[')) && !is_computed
 }
 
-/// Whether the name of a column of times has a unit that is not known, or one with a factor, as `half hour` and `slot (15 min)` do.
+/// Whether a name leaves open what plain numbers of time count, as `ticks`, `half hour` and `slot (15 min)` do.
 pub(super) fn has_unknown_length(name: &str) -> bool {
+    let words = words(name);
     let is_factor = |word: &str| matches!(word, "half" | "quarter") || matches!(word.parse(), Ok(2..1000_u16));
-    if words(name).windows(2).any(|pair| is_factor(&pair[0]) && length(&pair[1]).is_some()) {
-        return true;
-    }
-    let unit = name.strip_suffix([')', ']']).and_then(|name| name.rsplit_once(['(', '[']));
-    unit.is_some_and(|(_, unit)| !words(unit).iter().any(|word| length(word).is_some() || word == "utc"))
-        || is_name_of_counts(name) && length_in_name(name).is_none()
+    words.windows(2).any(|pair| is_factor(&pair[0]) && length(&pair[1]).is_some())
+        || length_in_name(name).is_none() && !words.iter().all(|word| is_name_of_time(word))
+}
+
+/// Whether a unit may begin with a factor that [`thousandths`] does not know, as `kvisits/s` does.
+pub(super) fn has_unknown_prefix(unit: &str) -> bool {
+    let is_word = unit.starts_with("msg") || unit.starts_with("messages");
+    unit.starts_with(['m', 'k', 'K', 'M', 'G', 'B', 'µ']) && !is_word && thousandths(unit) == 1_000
 }
 
 /// Whether a name has a factor, as in `rps (x1000)`, that [`thousandths`] does not know.

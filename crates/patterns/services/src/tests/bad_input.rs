@@ -53,15 +53,20 @@ fn mistakes_are_found_at_their_line() {
 fn a_curve_is_read_beside_its_scenario() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("a_curve_is_read_beside_its_scenario");
     std::fs::create_dir_all(&folder).unwrap();
-    // A title in the code page of a German spreadsheet.
-    std::fs::write(folder.join("load.csv"), b"Zeit;Auftr\xe4ge\r\n0;12,5\r\n").unwrap();
     let text = "title = 'A test'\npattern = 'services'\nduration = '4s'\n\
                 [workload]\npace.arrivals = 'constant'\ncurve = 'load.csv'";
-    let scenario = Services.load(folder.join("test.toml").to_str().unwrap(), text).unwrap();
+    let load = |csv: &[u8]| {
+        std::fs::write(folder.join("load.csv"), csv).unwrap();
+        Services.load(folder.join("test.toml").to_str().unwrap(), text)
+    };
+    // A name in the code page of a German spreadsheet.
+    let refusal = load(b"Zeit;Auftr\xe4ge/s\r\n0;12,5\r\n").err().unwrap();
+    assert!(refusal.problems().any(|it| it.message.ends_with("load.csv:1: this is not UTF-8 text")), "{refusal}");
+    let scenario = load("Zeit;Aufträge/s\r\n0;12,5\r\n".as_bytes()).unwrap();
     let stats = scenario.run(&faultlab_scenario::RunOptions { seed: None, trace: false }).stats;
     assert_eq!(stats.ok, 50);
     assert_eq!(
         stats.remarks()[0].text,
-        "1 rate from the column `Aufträge`, the last at 0s; the highest is 12.5/s at 0s"
+        "1 rate from the column `Aufträge/s`, the last at 0s; the highest is 12.5/s at 0s"
     );
 }

@@ -112,13 +112,14 @@ impl Data {
         let indexes: Vec<(usize, &str)> = indexes(csv).filter(|(column, _)| !ignored.contains(column)).collect();
         ignored.extend(indexes.iter().map(|(column, _)| *column));
         let mut columns = Vec::new();
-        let mut doubts = Vec::new();
+        let mut readings = Vec::new();
         let mut conversions = Vec::new();
         let mut filled = 0;
         let max_features = (MAX_VALUES / kept.len()).min(MAX_WEIGHTS / classes.len());
         for (column, name) in csv.names().enumerate().filter(|(column, _)| !ignored.contains(column)) {
             let features = features_of(csv, column, name)?;
-            doubts.extend(csv.guess(column).or_else(|| doubt(csv, column, name, &features)));
+            refuse_two_readings(csv, column, &features)?;
+            readings.extend(reading(csv, column, name, &features));
             conversions.extend(conversion(csv, column, &features));
             for values in features {
                 if columns.len() == max_features {
@@ -147,7 +148,7 @@ impl Data {
         repairs.extend([label].into_iter().chain(client).filter_map(|column| single_row(csv, column)));
         let of_words = (0..csv.names().len()).filter(|column| !ignored.contains(column) && !csv.has_numbers(*column));
         let merges = [label].into_iter().chain(client).chain(of_words).filter_map(|column| merged(csv, column));
-        repairs.extend([merges.collect(), doubts, conversions].map(first_remarks));
+        repairs.extend([merges.collect(), readings, conversions].map(first_remarks));
         let width = columns.len() + 1;
         let mut features = Vec::with_capacity(kept.len() * width);
         for row in 0..kept.len() {
@@ -256,15 +257,34 @@ fn merged(csv: &Csv, column: usize) -> Option<String> {
     (!others.is_empty()).then(|| named.chain(more).collect())
 }
 
-/// A remark on a column that may be misread. `1.2.10` may be a version, and `CHF 5.50` is an amount.
-fn doubt(csv: &Csv, column: usize, name: &str, features: &[Vec<Option<f64>>]) -> Option<String> {
+/// Refuses a column whose cells can mean two things that give different features.
+fn refuse_two_readings(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) -> Result<(), CsvError> {
+    let cells = || csv.lines().zip(csv.texts(column)).filter_map(|(line, cell)| Some((line, cell?)));
+    let ends_in_cents =
+        |cell: &str| cell.rsplit_once(['.', ',']).is_some_and(|(_, end)| end.len() == 2 && end.parse::<u8>().is_ok());
+    let is_version = |cell: &str| cell.split('.').filter(|part| part.len() <= 2).count() == 3;
+    let is_list = |cell: &str| cell.split_once(',').is_some_and(|(_, end)| end.len() < 3 && end.parse::<u8>().is_ok());
+    let (is_doubtful, readings, cure): (&dyn Fn(&str) -> bool, _, _) = match features {
+        [_] if has_times(csv, column) => (&is_version, "a date or a version", "write years with four digits"),
+        [_] if cells().all(|(_, cell)| may_be_date(cell)) => {
+            (&may_be_date, "a number or a date", "write dates as in 2026-03-01, and numbers as in 202603.0")
+        }
+        [_] if csv.has_commas_between() => (&is_list, "a number or a list", "write numbers with a decimal point"),
+        [_] => return Ok(()),
+        _ => (&ends_in_cents, "a word or an amount", "write amounts as plain numbers, and words without decimals"),
+    };
+    let Some((line, cell)) = cells().find(|(_, cell)| is_doubtful(cell)) else { return Ok(()) };
+    let cause = format!("`{}` can be {readings}", shown(cell));
+    Err(CsvError::new(line, cause, format!("{cure}, or name the column in `ignore`")))
+}
+
+/// What the summary says about a column with digits that is not read as a named number.
+fn reading(csv: &Csv, column: usize, name: &str, features: &[Vec<Option<f64>>]) -> Option<String> {
     let cell = csv.texts(column).flatten().find(|cell| cell.contains(char::is_numeric))?;
-    let has_decimals = cell.rsplit_once(['.', ',']).is_some_and(|(_, end)| end.len() == 2 && end.parse::<u8>().is_ok());
     let meaning = match features {
         [_] if is_amount(cell) && has_times(csv, column) => "a time",
-        [_] if csv.texts(column).flatten().all(may_be_date) => "a number, and not as a date",
         [_] if name.is_empty() => "a feature, although its column has no name",
-        [_, _, ..] if has_decimals || features.len() > FEW_CODES && !is_range(cell) => "a word",
+        _ if features.len() > FEW_CODES && !is_range(cell) => "a word",
         _ => return None,
     };
     Some(format!("; `{}` is read as {meaning}", shown(cell)))
