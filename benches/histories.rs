@@ -7,7 +7,7 @@
 
 use faultlab::check::Verdict;
 use faultlab::check::history::{Datum, Event, EventKind, History, Recorder};
-use faultlab::check::judgement::{Options, TABLE};
+use faultlab::check::judgement::{Request, Subject};
 use faultlab::check::linearizability::{Limits, Linearizability, check};
 use faultlab::check::models::sample::Sample;
 use faultlab::check::models::{
@@ -67,8 +67,8 @@ fn recorded() -> Measured {
     let texts: Vec<_> = files.map(text).collect();
     let judge = |(text, model, expected): &(String, &str, Verdict)| {
         let history = History::read(text, None).expect("a sound history");
-        let entry = TABLE.iter().find(|entry| entry.name == *model).expect("a known model");
-        (entry.judge)(&history, &Options::default()).expect("a history of this model").verdict == *expected
+        let subject = Subject::named(model).expect("a known model");
+        subject.judge(&history, &Request::default()).expect("a history of this model").verdict == *expected
     };
     timed(
         || texts.iter().filter(|text| judge(text)).count(),

@@ -7,7 +7,7 @@
 use criterion::{Criterion, criterion_group, criterion_main};
 use faultlab::check::Verdict;
 use faultlab::check::history::History;
-use faultlab::check::judgement::{Options, TABLE};
+use faultlab::check::judgement::{Request, Subject};
 use faultlab::check::linearizability::{Found, Limits, Linearizability, check, search};
 use faultlab::check::models::{Model, list::List, queue::Queue, reading::parts, register::Register, sample::Sample};
 use std::hint::black_box;
@@ -27,8 +27,8 @@ fn recorded() -> Vec<(String, &'static str)> {
 
 fn judge(text: &str, model: &str) -> Verdict {
     let history = History::read(text, None).expect("a sound history");
-    let entry = TABLE.iter().find(|entry| entry.name == model).expect("a known model");
-    (entry.judge)(&history, &Options::default()).expect("a history of this model").verdict
+    let subject = Subject::named(model).expect("a known model");
+    subject.judge(&history, &Request::default()).expect("a history of this model").verdict
 }
 
 fn benches(criterion: &mut Criterion) {

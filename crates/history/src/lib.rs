@@ -10,7 +10,6 @@ pub mod history;
 pub mod judgement;
 pub mod linearizability;
 pub mod models;
-mod old_names;
 pub mod sequential;
 pub mod sessions;
 pub mod story;

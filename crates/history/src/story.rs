@@ -2,9 +2,6 @@
 
 use super::history::{History, Moment};
 
-#[doc(hidden)]
-pub use crate::old_names::Circle;
-
 /// What a picture shows: one of the two ways in which a history can be wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Picture {

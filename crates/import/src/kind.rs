@@ -54,10 +54,6 @@ impl Kind {
         ("haproxy", Self::Haproxy),
     ];
 
-    /// Those of version 0.1.0. The length is part of the type, so it cannot grow.
-    #[doc(hidden)]
-    pub const ALL: [(&'static str, Self); 6] = *Self::NAMED.first_chunk().expect("there are more");
-
     /// What writes or reads such a file.
     pub(super) fn product(self) -> &'static str {
         match self {

@@ -69,7 +69,7 @@ fn bad_input_is_named_with_its_line() {
 
 #[test]
 fn what_a_model_does_not_know_is_named_with_its_line() {
-    use crate::judgement::{Options, TABLE};
+    use crate::judgement::{Request, Subject};
     let lines = [
         ("register", "0 :invoke :pop nil"),
         ("register", "0 :invoke :write nil"),
@@ -81,8 +81,8 @@ fn what_a_model_does_not_know_is_named_with_its_line() {
         let history = read(&format!("INFO  jepsen.util - 1 :invoke :read nil\nINFO  jepsen.util - {line}\n"));
         let history = history.expect("a sound history");
         let history = History { operations: history.operations[1..].to_vec(), ..history };
-        let entry = TABLE.iter().find(|entry| entry.name == model).expect("a known model");
-        (entry.judge)(&history, &Options::default()).expect_err("what the model does not know").to_string()
+        let subject = Subject::named(model).expect("a known model");
+        subject.judge(&history, &Request::default()).expect_err("what the model does not know").to_string()
     });
     insta::assert_snapshot!(report.join("\n"));
 }

@@ -1,6 +1,6 @@
 //! The models by name: one entry for each, in the order in which `faultlab judge --help` lists them.
 
-use super::{Consistency, Judgement, Options, Request, object};
+use super::{Consistency, Judgement, Request, object};
 use crate::history::{BadHistory, History};
 use crate::linearizability::Order;
 use crate::models::{
@@ -117,25 +117,8 @@ fn workload(
     judge(history)
 }
 
-/// Makes the catalogue, and from the same entries the table of the first release.
-macro_rules! catalogue {
-    ($($subject:expr),* $(,)?) => {
-        /// Every model.
-        pub const MODELS: &[Subject] = &[$($subject),*];
-
-        /// Every model, as the first release knew them. [`MODELS`] says more, and takes a [`Request`].
-        pub const TABLE: &[Entry] = &[$({
-            const SUBJECT: Subject = $subject;
-            Entry {
-                name: SUBJECT.name,
-                about: SUBJECT.about,
-                judge: |history, options| SUBJECT.judge(history, &Request::from(options)),
-            }
-        }),*];
-    };
-}
-
-catalogue!(
+/// Every model.
+pub const MODELS: &[Subject] = &[
     sequential::<Register>("read, write", "{:f :write, :value 1}"),
     sequential::<CasRegister>("read, write, cas [expected new]", "{:f :cas, :value [1 2]}"),
     sequential::<KeyValue>("get, put, append, delete, cas, each with a key", "{:f :put, :key \"x\", :value \"a\"}"),
@@ -160,7 +143,7 @@ catalogue!(
         queues::TOTAL,
         "enqueue, dequeue, drain: what goes in comes out",
         "{:f :drain, :value [3 4]}",
-        |history, request| workload(queues::TOTAL, queues::total, history, request)
+        |history, request| workload(queues::TOTAL, queues::total, history, request),
     ),
     Subject {
         aliases: &["set-full", "g-set", "broadcast"],
@@ -168,20 +151,20 @@ catalogue!(
             growing_set::NAME,
             "add or broadcast, read: nothing gets lost",
             "{:f :read, :value [3 4]}",
-            |history, request| workload(growing_set::NAME, growing_set::judge, history, request)
+            |history, request| workload(growing_set::NAME, growing_set::judge, history, request),
         )
     },
     fixed(
         growing_set::EVERYWHERE,
         "add or broadcast, read: in the end every process reads everything",
         "{:f :read, :value [3 4]}",
-        |history, request| workload(growing_set::EVERYWHERE, growing_set::judge_everywhere, history, request)
+        |history, request| workload(growing_set::EVERYWHERE, growing_set::judge_everywhere, history, request),
     ),
     fixed(
         growing_set::FINAL,
         "add, read: the last read has everything that was acknowledged",
         "{:f :read, :value [3 4]}",
-        |history, request| workload(growing_set::FINAL, growing_set::judge_final, history, request)
+        |history, request| workload(growing_set::FINAL, growing_set::judge_final, history, request),
     ),
     Subject {
         aliases: &["g-counter", "pn-counter"],
@@ -189,25 +172,19 @@ catalogue!(
             workload(final_sum::NAME, final_sum::judge, history, request)
         })
     },
-    fixed(unique_ids::NAME, "generate: no id is given twice", "{:f :generate, :value 3}", |history, request| workload(
-        unique_ids::NAME,
-        unique_ids::judge,
-        history,
-        request
-    )),
-    fixed(echo::NAME, "echo: every answer is what was sent", "{:f :echo, :value 3}", |history, request| workload(
-        echo::NAME,
-        echo::judge,
-        history,
-        request
-    )),
+    fixed(unique_ids::NAME, "generate: no id is given twice", "{:f :generate, :value 3}", |history, request| {
+        workload(unique_ids::NAME, unique_ids::judge, history, request)
+    }),
+    fixed(echo::NAME, "echo: every answer is what was sent", "{:f :echo, :value 3}", |history, request| {
+        workload(echo::NAME, echo::judge, history, request)
+    }),
     Subject {
         aliases: &["kafka"],
         ..fixed(
             log::NAME,
             "send, poll, assign: messages with offsets",
             "{:f :send, :value [[:send :x 3]]}",
-            |history, request| workload(log::NAME, log::judge, history, request)
+            |history, request| workload(log::NAME, log::judge, history, request),
         )
     },
     Subject {
@@ -216,7 +193,7 @@ catalogue!(
         about: "transactions that read lists and append to them",
         example: "{:f :txn, :value [[:r :x nil] [:append :y 1]]}",
         criterion: Criterion::Isolation,
-        judge: |history, request| transactions::assess_recorded(history, Workload::ListAppend, request),
+        judge: |history, request| transactions::judge_recorded(history, Workload::ListAppend, request),
         orders: no_orders,
     },
     Subject {
@@ -225,32 +202,32 @@ catalogue!(
         about: "transactions that read and write registers",
         example: "{:f :txn, :value [[:r :x nil] [:w :y 1]]}",
         criterion: Criterion::Isolation,
-        judge: |history, request| transactions::assess_recorded(history, Workload::Register, request),
+        judge: |history, request| transactions::judge_recorded(history, Workload::Register, request),
         orders: no_orders,
     },
     fixed(
         bank::NAME,
         "transfer, read: the total stays, and no balance is negative",
         "{:f :transfer, :value {:from 0, :to 1, :amount 5}}",
-        |history, request| bank::judge(history, request, false)
+        |history, request| bank::judge(history, request, false),
     ),
     fixed(
         bank::OVERDRAFT,
         "the same, but balances may be negative",
         "{:f :read, :value {0 -5, 1 25}}",
-        |history, request| bank::judge(history, request, true)
+        |history, request| bank::judge(history, request, true),
     ),
     fixed(
         long_fork::NAME,
         "write, read: readers agree about which of two writes came first",
         "{:f :read, :value [[:r 1 1] [:r 2 nil]]}",
-        |history, request| workload(long_fork::NAME, long_fork::judge, history, request)
+        |history, request| workload(long_fork::NAME, long_fork::judge, history, request),
     ),
     fixed(
         adya::NAME,
         "insert: of two inserts that exclude each other, one succeeds",
         "{:f :insert, :value [7 [1 nil]]}",
-        |history, request| workload(adya::NAME, adya::judge, history, request)
+        |history, request| workload(adya::NAME, adya::judge, history, request),
     ),
     Subject {
         orders: etcd::orders,
@@ -258,30 +235,19 @@ catalogue!(
             etcd::NAME,
             "range, put, delete, txn, leases, compact: linearizable, with etcd's revisions",
             "{:f :put, :value {:key \"a\", :value \"1\"}}",
-            etcd::judge
+            etcd::judge,
         )
     },
     fixed(
         leased_lock::NAME,
         "acquire, release: one owner at a time while its lease lasts, and tokens grow",
         "{:f :acquire, :value {:owner 7}}",
-        |history, request| workload(leased_lock::NAME, leased_lock::judge, history, request)
+        |history, request| workload(leased_lock::NAME, leased_lock::judge, history, request),
     ),
     fixed(
         job_queue::NAME,
         "enqueue, take, acknowledge, drain: a job is delivered until it is done",
         "{:f :acknowledge, :value 3}",
-        |history, request| workload(job_queue::NAME, job_queue::judge, history, request)
+        |history, request| workload(job_queue::NAME, job_queue::judge, history, request),
     ),
-);
-
-/// A model by name, as the first release knew it.
-#[derive(Clone, Copy, Debug)]
-pub struct Entry {
-    /// Its name.
-    pub name: &'static str,
-    /// What it is and what may be asked of it, in a line.
-    pub about: &'static str,
-    /// Judges a history.
-    pub judge: fn(&History, &Options) -> Result<Judgement, BadHistory>,
-}
+];

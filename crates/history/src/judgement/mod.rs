@@ -11,8 +11,6 @@
 //!
 //! What holds for all models is done once, for all of them: a history without a successful operation does not pass, and the
 //! initial value is read by [`Model::holding`](super::models::Model::holding).
-//!
-//! [`judge`], [`Options`], [`Entry`] and [`TABLE`] are those of the first release. They say less and stay as they are.
 
 mod catalogue;
 mod jepsen;
@@ -22,14 +20,14 @@ mod shapes;
 #[cfg(test)]
 mod tests;
 
-pub use catalogue::{Criterion, Entry, MODELS, Subject, TABLE};
+pub use catalogue::{Criterion, MODELS, Subject};
 pub use object::linearizable;
 pub use request::{Keys, Request};
 
 use super::Verdict;
 use super::history::{self, BadHistory, Format, History, Incident, Recording, keys};
 use super::story::Picture;
-use super::transactions::{self, Level, Workload};
+use super::transactions::{self, Workload};
 use serde_json::Value;
 
 /// What a history is held against.
@@ -59,17 +57,6 @@ impl Consistency {
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(_, other)| *other == self).map_or("", |(name, _)| name)
     }
-}
-
-/// How to judge.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Options {
-    /// Against what; means nothing for transactions.
-    pub consistency: Consistency,
-    /// Against what, for transactions.
-    pub isolation: Level,
-    /// How many steps a search may take; `None` is what its kind usually takes.
-    pub budget: Option<u64>,
 }
 
 /// The judgement of a history.
@@ -156,14 +143,6 @@ pub struct Assessment {
     pub nemesis: Vec<Incident>,
 }
 
-/// Judges a text, in the format given or in the one that it shows, by the model given or by the one that it names.
-///
-/// # Errors
-/// If it cannot be read, or if there is no such model.
-pub fn judge(text: &str, format: Option<Format>, model: Option<&str>, options: &Options) -> Result<Judged, NotJudged> {
-    assess(text, format, model, &Request::from(options)).map(|assessment| assessment.judged)
-}
-
 /// Judges a text as the request says, in the format given or in the one that it shows, by the model given or by the one that
 /// it names.
 ///
@@ -180,7 +159,7 @@ pub fn assess(
     let workload = [Workload::ListAppend, Workload::Register].into_iter().find(|known| model == Some(known.word()));
     if let (Some(workload), Format::Edn) = (workload, format) {
         of_transactions(workload.word(), request)?;
-        let judged = transactions::assess_edn(text, workload, request);
+        let judged = transactions::judge_edn(text, workload, request);
         let (operations, judgement) = judged.map_err(|bad| history::explain_mixture(text, format, bad))?;
         let judged = Judged { model: workload.word(), operations, judgement };
         let recording = if request.history { Recording::read(text, Some(format)).ok() } else { None };

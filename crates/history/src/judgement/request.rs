@@ -1,6 +1,6 @@
 //! What is asked about a history.
 
-use super::{Consistency, Options};
+use super::Consistency;
 use crate::history::Datum;
 use crate::linearizability::Limits;
 use crate::transactions::{Level, Visibility};
@@ -114,21 +114,9 @@ impl Request {
         Self { history: true, ..self }
     }
 
-    /// The part that [`Options`] can say.
-    pub fn options(&self) -> Options {
-        Options { consistency: self.consistency, isolation: self.isolation, budget: self.budget }
-    }
-
     /// The limits of a search for a legal order.
     pub(crate) fn limits(&self) -> Limits {
         let defaults = Limits::default();
         Limits { steps: self.budget.unwrap_or(defaults.steps), ..defaults }
-    }
-}
-
-impl From<&Options> for Request {
-    fn from(options: &Options) -> Self {
-        let Options { consistency, isolation, budget } = *options;
-        Self { consistency, isolation, budget, ..Self::default() }
     }
 }

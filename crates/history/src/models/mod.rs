@@ -2,7 +2,7 @@
 //!
 //! A [`Model`] is a sequential object: a first state, and a step from state to state by an operation with its answer. It
 //! knows nothing of time or of other clients; the checkers bring those. Each model is a file of its own and one line in
-//! [`TABLE`](super::judgement::TABLE).
+//! [`MODELS`](super::judgement::MODELS).
 //!
 //! A model also reads: it turns a recorded operation, which is words and values, into an operation of its own, and refuses
 //! what means nothing to it. Which key an operation concerns is read for all models alike, so every model may be had

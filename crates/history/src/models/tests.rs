@@ -8,7 +8,7 @@ use super::sample::Sample;
 use super::unordered_queue::UnorderedQueue;
 use crate::Verdict;
 use crate::history::{Datum, History};
-use crate::judgement::{Consistency, Judgement, MODELS, Options, Request, TABLE, assess, linearizable};
+use crate::judgement::{Consistency, Judgement, MODELS, Request, Subject, assess, linearizable};
 use crate::linearizability::{Call, Limits, NEVER};
 
 /// Judges lines such as `1 invoke write 5`, apart by semicolons.
@@ -21,8 +21,8 @@ fn judge(model: &str, consistency: Consistency, script: &str) -> Judgement {
         format!("{{:process {process} :type :{kind} :f :{function} :value {}}}\n", value.join(" "))
     });
     let history = History::read(&lines.collect::<String>(), None).expect("a sound script");
-    let entry = TABLE.iter().find(|entry| entry.name == model).expect("a known model");
-    (entry.judge)(&history, &Options { consistency, ..Options::default() }).expect("a script of this model")
+    let subject = Subject::named(model).expect("a known model");
+    subject.judge(&history, &Request::default().consistency(consistency)).expect("a script of this model")
 }
 
 /// Operations one after the other: `write 1; read 1`, each by a process of its own if it says so.

@@ -5,7 +5,7 @@ use super::visibility::{self, Visibility};
 use super::{Anomaly, Options, Workload, check, edn, elle, history::History, initial, isolation, recorded};
 use crate::Verdict;
 use crate::history::{self, BadHistory, Datum};
-use crate::judgement::{self, Judgement, Request};
+use crate::judgement::{Judgement, Request};
 use crate::story::{Card, Cycle, Picture};
 
 /// Judges a history of any format that was read already.
@@ -15,34 +15,16 @@ use crate::story::{Card, Cycle, Picture};
 pub fn judge_recorded(
     recorded: &history::History,
     workload: Workload,
-    options: &judgement::Options,
+    request: &Request,
 ) -> Result<Judgement, BadHistory> {
-    assess_recorded(recorded, workload, &Request::from(options))
+    judgement(recorded::transactions(recorded, workload)?, request)
 }
 
 /// Judges a text in EDN. Returns how many transactions there are, too.
 ///
 /// # Errors
 /// The first thing that cannot be read or cannot have happened, with its line.
-pub fn judge_edn(
-    text: &str,
-    workload: Workload,
-    options: &judgement::Options,
-) -> Result<(usize, Judgement), BadHistory> {
-    assess_edn(text, workload, &Request::from(options))
-}
-
-/// As [`judge_recorded`], for all that a request can say.
-pub(crate) fn assess_recorded(
-    recorded: &history::History,
-    workload: Workload,
-    request: &Request,
-) -> Result<Judgement, BadHistory> {
-    judgement(recorded::transactions(recorded, workload)?, request)
-}
-
-/// As [`judge_edn`], for all that a request can say.
-pub(crate) fn assess_edn(text: &str, workload: Workload, request: &Request) -> Result<(usize, Judgement), BadHistory> {
+pub fn judge_edn(text: &str, workload: Workload, request: &Request) -> Result<(usize, Judgement), BadHistory> {
     let history = edn::read(text, Some(workload))?;
     Ok((history.transactions.len(), judgement(history, request)?))
 }

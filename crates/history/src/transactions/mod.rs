@@ -48,7 +48,6 @@ mod web;
 pub use anomaly::{Anomaly, Clock, Dependency, Shape};
 pub use history::{History, Workload};
 pub use isolation::Level;
-pub(super) use judgement::{assess_edn, assess_recorded};
 pub use judgement::{judge_edn, judge_recorded};
 pub use report::Report;
 pub use visibility::Visibility;

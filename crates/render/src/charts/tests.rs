@@ -6,7 +6,7 @@ use crate::fixture::Fabric;
 use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, RecordKind};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_history::history::Moment;
-use faultlab_history::judgement::{Consistency, Options, TABLE};
+use faultlab_history::judgement::{Consistency, Request, Subject};
 use faultlab_history::models::Model;
 use faultlab_history::models::register::Register;
 use faultlab_history::models::sample::Sample;
@@ -249,7 +249,7 @@ fn a_cut_trace_says_so() {
 /// Pictures of what is wrong with made-up histories: an operation that fits nowhere, sessions and transactions that
 /// contradict each other.
 fn violations() -> Vec<Found> {
-    let by = |name: &str| TABLE.iter().find(|entry| entry.name == name).expect("a known model");
+    let register = Subject::named(Register::NAME).expect("a known model");
     let mut found = Vec::new();
     for seed in 0..60u64 {
         let (clients, operations) = (2 + seed as u32 % 9, 8 + seed as u32 * 3 % 90);
@@ -257,13 +257,13 @@ fn violations() -> Vec<Found> {
             Sample { clients, operations, unknown: seed as u32 % 3 * 15, keys: seed as u32 % 2 * 3, distinct: true };
         let history = sample.mutated(&Register, seed);
         for consistency in [Consistency::Linearizable, Consistency::Session] {
-            let options = Options { consistency, ..Options::default() };
-            found.extend((by(Register::NAME).judge)(&history, &options).ok().and_then(|judgement| judgement.picture));
+            let request = Request::default().consistency(consistency);
+            found.extend(register.judge(&history, &request).ok().and_then(|judgement| judgement.picture));
         }
         for engine in [Engine::SnapshotIsolation, Engine::ReadCommitted] {
             let settings = Settings { engine, seed, transactions: 60, longest: 12, ..Settings::default() };
             let text = edn::write(&generate::history(&settings));
-            let (_, judgement) = judge_edn(&text, Workload::ListAppend, &Options::default()).expect("a sound history");
+            let (_, judgement) = judge_edn(&text, Workload::ListAppend, &Request::default()).expect("a sound history");
             found.extend(judgement.picture);
         }
     }

@@ -1,12 +1,12 @@
 //! The same transactions in other formats get the same report.
 
 use crate::history::{Format, jsonl};
-use crate::judgement::{self, NotJudged, Options};
+use crate::judgement::{self, NotJudged, Request};
 use crate::transactions::generate::{self, Engine, Settings};
 use crate::transactions::{Workload, edn};
 
 fn judged(text: &str, format: Option<Format>, workload: Workload) -> judgement::Judgement {
-    judgement::judge(text, format, Some(workload.word()), &Options::default()).expect("generated").judgement
+    judgement::assess(text, format, Some(workload.word()), &Request::default()).expect("generated").judged.judgement
 }
 
 #[test]
@@ -48,7 +48,7 @@ fn mistakes_in_our_format_are_named_with_their_lines() {
         ),
     ];
     let report = lines.map(|line| {
-        let error = judgement::judge(&format!("{head}{line}\n"), None, None, &Options::default());
+        let error = judgement::assess(&format!("{head}{line}\n"), None, None, &Request::default());
         let Err(NotJudged::Bad(bad)) = error else { panic!("{line} was read") };
         assert!(!bad.help.is_empty());
         format!("{line}\n  -> {bad}")
