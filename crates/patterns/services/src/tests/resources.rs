@@ -91,14 +91,14 @@ fn clients_follow_a_curve() {
         "{ '0s' = '0/s', '4s' = '100/s' }",
         "{ '1s' = '0/s', '2s' = 200, '5s' = '0/s' }",
         r#""0,0\n4,100\n""#,
-        r#""\ufeffLoad of the shop\r\nTime;Requests\r\n0;0,0\r\n4s;100,0004;\r\n""#,
-        r#""\"Time\",\"rate\"\n2024-02-29 23:59:58,0\n2024-03-01T00:00:02Z,6000/m\n""#,
-        r#""1700000000000\t0\n1700000004000\t100\n""#,
+        r#""Load of the shop\r\nTime;Requests/s\r\n0;0,0\r\n4s;100,0004;\r\n""#,
+        r#""\"Time\",\"rps\"\n2024-02-29 23:59:58,0\n2024-03-01T00:00:02Z,6000/m\n""#,
+        r#""time\trps\n1700000000000\t0\n1700000004000\t100\n""#,
         r#""0;0\n1,25\n2,50\n3\t75\n4;\t100,0\n""#,
         // The first line has another delimiter than the rest, and is no title.
         r#""0;0\n4,100\n5,100\n""#,
-        r#""\"Load of the shop\n#\"May\n\"0s,0\"\n4,\"100,00\"\n""#,
-        r#""\"Load\nin May\"|rate\n0|0\n4|100\n""#,
+        r#""\"Load of the shop\n#\"May\ntime,rps\n\"0s,0\"\n4,\"100,00\"\n""#,
+        r#""\"Time\n(s)\"|rps\n0|0\n4|100\n""#,
     ] {
         assert!((398..=402).contains(&calls(curve)), "{curve}: {}", calls(curve));
     }
