@@ -257,7 +257,7 @@ fn leftovers_of_killed_processes_go_and_nothing_else() {
     let alive = std::fs::File::open(place.path(&format!("{folder}/{}", left[0]))).unwrap();
     flock(&alive, FlockOperation::NonBlockingLockExclusive).unwrap();
     place.run(&["run", "good.toml", "--quiet"]).exits(code::PASSED);
-    let written = ["charts", "report.html", "summary.json", "trace.jsonl"];
+    let written = [".faultlab-written", "charts", "report.html", "summary.json", "trace.jsonl"];
     let mut found: Vec<String> = std::fs::read_dir(place.path(folder))
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())

@@ -131,7 +131,8 @@ pub(super) fn file_of(path: &Path) -> &Path {
 /// What a scenario file says, without a look at whether it is right.
 pub(super) fn text_of(path: &Path) -> Option<String> {
     let path = file_of(path);
-    fs::read_to_string(carried::on_disk(path)).ok().or_else(|| carried::text(path).map(str::to_owned))
+    let on_disk = fs::read(carried::on_disk(path)).ok().and_then(|bytes| faultlab_scenario::decode("", &bytes).ok());
+    on_disk.or_else(|| carried::text(path).map(str::to_owned))
 }
 
 /// The same as a table, with the changes of `--set`; empty if it cannot be read.
@@ -178,16 +179,6 @@ fn importable(path: &Path) -> Option<Failure> {
     let (what, name) = (faultlab_import::recognised(&text)?, path.display());
     let help = format!("make a scenario of it: `faultlab import {name} --out shop.toml`");
     Some(Failure::input(format!("{name}: this is {what}, not a scenario"), help))
-}
-
-/// The text that the bytes of a file are.
-pub(super) fn text(path: &Path, bytes: Vec<u8>) -> super::Result<String> {
-    String::from_utf8(bytes).map_err(|error| {
-        let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-        let line = valid.iter().filter(|byte| **byte == b'\n').count() + 1;
-        let message = format!("{}:{line}: the file is not valid UTF-8 from byte {} on", path.display(), valid.len());
-        Failure::input(message, "save it as UTF-8")
-    })
 }
 
 pub(super) fn unreadable(path: &Path, error: &io::Error) -> Failure {

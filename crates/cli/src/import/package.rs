@@ -7,7 +7,7 @@ use crate::text::quoted;
 use crate::{Result, files};
 use faultlab_core::engine::ordered::OrderedSet;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 pub(super) const CHART: &str = "Chart.yaml";
 const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -126,7 +126,9 @@ impl Package {
     /// Runs that command, and returns the manifests.
     pub(super) fn render(&self) -> Result<String> {
         let (program, arguments) = self.tool();
-        let output = Command::new(program).args(arguments).arg(self.folder()).output().map_err(|error| {
+        let mut command = Command::new(program);
+        command.args(arguments).arg(self.folder()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let output = crate::interrupt::run(&mut command).map_err(|error| {
             let help = format!("install {program}, or run `{}` elsewhere and import its output", self.command());
             Failure::input(format!("{program} cannot be started: {}", files::said(&error)), help)
         })?;

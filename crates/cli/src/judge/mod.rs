@@ -7,7 +7,7 @@ pub(super) mod print;
 mod report;
 mod run_folder;
 
-use super::files::{self, Batch};
+use super::files::{self, Place};
 use super::output::{self, BOLD, Failure, Report as _, styled};
 use super::{Exit, Result};
 use faultlab_history::history::{BadHistory, Datum, Format};
@@ -18,7 +18,6 @@ use faultlab_ops::judge::{Options, Ruling, judge};
 use faultlab_render::charts;
 use print::Row;
 use report::Report;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 /// Judge recorded histories: linearizable or not, serializable or not, and why not
@@ -168,6 +167,7 @@ fn keep_inputs(arguments: &Arguments) -> Result<()> {
     let histories: Vec<PathBuf> = arguments.files.iter().cloned().chain(found).chain(clients).collect();
     for place in [&arguments.svg, &arguments.report].into_iter().flatten() {
         files::keep_inputs(place, &histories)?;
+        files::check_file(place)?;
     }
     if arguments.svg.is_some() && arguments.svg == arguments.report {
         return Err(Failure::input("--svg and --report name the same file", "choose another name for one of them"));
@@ -193,11 +193,7 @@ fn draw(assessment: &Assessment, arguments: &Arguments) -> Result<bool> {
 
 /// Writes a file whole or not at all.
 fn write(path: &Path, bytes: &[u8]) -> Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let mut batch = Batch::new(folder)?;
-    batch.add(&name, |file| file.write_all(bytes))?;
-    batch.finish()?;
+    files::write_at(path, Place::Named, bytes)?;
     output::note(&format!("Wrote {}", styled(BOLD, &path.display().to_string())));
     Ok(())
 }
