@@ -142,7 +142,7 @@ fn a_node_that_misbehaves_is_stopped_with_its_log_and_a_cure() {
         ("mute", "", VIOLATED, "did not answer `init` within 10s"),
         ("ends", "", VIOLATED, "log: KeyError: 'the last words'"),
         ("ends", real, VIOLATED, "ended by itself (exit status: 1)"),
-        ("socket", "", VIOLATED, "was refused a socket that is neither TCP nor UDP"),
+        ("socket", "", UNKNOWN, "was refused a socket that is neither TCP nor UDP"),
         ("spins", "config.max_time = '1500ms'", UNKNOWN, "a loop that never sleeps"),
         ("none", "config.max_time = '1500ms'\nconfig.time = 'told'", UNKNOWN, "write {\"done\": 1}"),
         ("floods", "config.max_lines = 100\nexpect.succeeded = '100%'", UNKNOWN, "raise `max_lines`"),

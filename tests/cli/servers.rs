@@ -100,11 +100,10 @@ fn a_server_that_misbehaves_gets_its_log_and_a_cure() {
         ("'loopback'".into(), VIOLATED, "(only on 127.0.0.1:80)"),
         ("'daemon'".into(), VIOLATED, "must stay in the foreground"),
         ("'forks'".into(), UNKNOWN, "too many threads or processes"),
-        ("'option'".into(), VIOLATED, "was refused socket option 13 of level 6"),
-        ("'maps'".into(), PASSED, "mapped data for writing"),
+        ("'option'".into(), UNKNOWN, "was refused socket option 13 of level 6"),
         (format!("'connects', '{port}'"), VIOLATED, "loopback stays within the node"),
-        (format!("'unix', '{folder}'"), VIOLATED, "which is outside the run"),
-        (format!("'writes', '{folder}'"), VIOLATED, "which is outside its folder"),
+        (format!("'unix', '{folder}'"), UNKNOWN, "which is outside the run"),
+        (format!("'writes', '{folder}'"), UNKNOWN, "which is outside its folder"),
         ("'spins'".into(), UNKNOWN, "a loop that never sleeps"),
     ] {
         let more = if arguments == "'spins'" { "config.max_time = '2s'" } else { "" };

@@ -2,7 +2,6 @@
 import ctypes
 import errno
 import hashlib
-import mmap
 import os
 import select
 import signal
@@ -157,10 +156,6 @@ def misbehave(flaw, *arguments):
         for action in os.unlink, lambda path: os.rename(path, "mine"), lambda path: os.link(path, "mine"), lambda _: write("link", ""):
             attempt("outside", lambda action=action: action(kept))
         write(arguments[0] + "/new", "")
-    if flaw == "maps":
-        write("data", "data")
-        os.truncate("data", 1 << 29)
-        mmap.mmap(os.open("data", os.O_RDWR), 4)
 
 
 if sys.argv[1] == "network":

@@ -42,7 +42,7 @@ fn indexes(table: &[(&'static [usize], &[i64])], call: i64) -> &'static [usize] 
     table.iter().find(|(_, calls)| calls.contains(&call)).map_or(&[], |(indexes, _)| indexes)
 }
 
-/// Whether a relative path in the argument with this index does.
+/// Whether a relative path in the argument with this index begins at the current folder, and not at a descriptor or a link.
 fn begins_at_current_folder(thread: &Thread, index: usize) -> bool {
     match thread.call() {
         SYS_symlink | SYS_symlinkat if index == 0 => false,
