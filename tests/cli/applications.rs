@@ -115,11 +115,7 @@ fault = [{ at = '2050ms', kill = 'ledger-1' }, { at = '2350ms', kill = 'ledger-2
 fn each_fault_reaches_the_process_and_its_peer_as_in_linux() {
     let stubborn = "config.services.ledger.command = 'APP serve stubborn'\n";
     for (more, fault, story) in [
-        (
-            "",
-            "kill = 'ledger'",
-            &["1.000  ledger gets SIGKILL", "ConnectionResetError after 1s", "1.100  ledger starts"][..],
-        ),
+        ("", "kill = 'ledger'", &["1.000  ledger gets SIGKILL", "ends with b'' after 1s", "1.100  ledger starts"][..]),
         ("", "kill = 'ledger', for = '2s'", &["the connection is refused", "3.000  ledger starts again"]),
         ("", "terminate = 'ledger'", &["ledger ends (signal: SIGTERM)", "ends with b'' after 1s"]),
         (stubborn, "terminate = 'ledger', grace = '1s'", &["ignores SIGTERM", "2.000  ledger gets SIGKILL"]),
