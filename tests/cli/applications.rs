@@ -429,7 +429,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         ),
         ("APP register 2 'INFO '", register, VIOLATED, "history-fits-model"),
         ("APP say done", register, UNKNOWN, "the test printed no operation"),
-        (&read(r#"{"type":"info"}' '{"type":"invoke","f":"read"}' '{"type":"ok"}"#), register, PASSED, "History"),
+        (&read(r#"{"type":"info"}' '{"type":"invoke","f":"read"}' '{"type":"ok"}"#), register, UNKNOWN, "only reads"),
         (&read(r#"{"type":"info","msg":"a log"}' '{"type":"OK","value":7}"#), register, VIOLATED, "history-fits-model"),
         (&read(r#"{"type":"ok","value":7,}"#), register, UNKNOWN, "the history cannot be judged"),
         (&read(r#"{"type":"done","value":7}"#), register, UNKNOWN, "the history cannot be judged"),
@@ -522,6 +522,7 @@ fn a_run_goes_on_until_it_can_be_judged_and_so_does_its_tape() {
         config.test.load_only = true\nfault = [{ at = '1s', kill = 'ledger' }]";
     // Linux resends after 0.2, 0.6, 1.4, 3, 6.2 and 12.6 s, and the partition lasts for 6.5 s.
     let stalled = "duration = '10s'\nconfig.test.until = '7500ms'\nconfig.test.load_only = true
+        config.services.ledger.command = 'APP serve threads'
         config.services.sender = { command = 'APP post_late', after = ['ledger'] }\nconfig.test.finally = 'APP count 1'
         fault = [{ at = '900ms', for = '6500ms', partition = [['sender'], ['ledger']] }]";
     for (more, event) in [(slow, "ledger keeps the run going"), (stalled, "booked late")] {
@@ -578,7 +579,7 @@ fn an_application_that_does_not_work_gets_its_cause_and_a_cure() {
 config.services.w = { command = 'test -e a && sleep 99; touch a; echo up; sleep 1', ready = 'up', may_exit = true }";
     let cycle = "config.services.ledger.after = ['a']\nconfig.services.a = { command = 'true', after = ['ledger'] }";
     for (test, more, code, message) in [
-        ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 1m"),
+        ("APP say done", ledger("sleep 99"), VIOLATED, "ledger did not listen on port 80 within 60s"),
         ("APP say done", ledger("sh -c \"echo no key; exit 3\""), VIOLATED, "(exit status: 3): no key"),
         ("APP say done", ledger("absent"), BAD_INPUT, "`absent` cannot be run: it is not in PATH"),
         ("APP say done", "config.services.ledger.setup = 'echo no room; false'".into(), BAD_INPUT, "its log: no room"),
@@ -697,7 +698,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
             "all of the test's requests to w failed",
         ),
         ("APP fetch 0", "config.services.ledger.command = 'APP serve hangs-late'", UNKNOWN, "still tried in vain"),
-        ("APP half_works GET ledger", "config.services.ledger.command = 'APP serve slow'", PASSED, "1 no answer"),
+        ("APP half_works GET ledger", "config.services.ledger.command = 'APP serve slow'", PASSED, "sold-once"),
         ("APP fetch 9", &stall("Content-Length:9"), UNKNOWN, "still tried in vain"),
         ("APP fetch 9", &stall("Transfer-Encoding:chunked"), UNKNOWN, "still tried in vain"),
         ("APP fetch 9", &stall(""), UNKNOWN, "still tried in vain"),

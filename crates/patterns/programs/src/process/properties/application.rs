@@ -84,7 +84,8 @@ impl Application {
             return Some(format!("no request of the test succeeded{last}; {cure}"));
         }
         let in_vain = || requests.in_vain(world, session, self.finished);
-        if let Some(failed) = self.test.finally.is_none().then(in_vain).flatten() {
+        let is_last_word = self.test.finally.is_none() && !remote.life.was_cut_short;
+        if let Some(failed) = is_last_word.then(in_vain).flatten() {
             return Some(format!(
                 "the test still tried in vain when the faults were over: its {failed} failed{last}; see in story.txt whether a service is stuck, or give the test's requests a timeout"
             ));
@@ -260,7 +261,7 @@ impl Monitor<Msg> for Application {
 }
 
 /// A test may wait for ever without a request that shows it: for a lock, or for a message that was lost.
-fn silence(world: &World<Msg>, session: &Session, requests: &Requests) -> Option<String> {
+pub(super) fn silence(world: &World<Msg>, session: &Session, requests: &Requests) -> Option<String> {
     let entries = session.tape.timed();
     let last_line = |test: NodeId| entries.iter().rfind(|(_, it)| it.node == test.0 && !it.step.log.is_empty());
     let running = remotes(world, Job::Test).filter(|(_, test)| test.life.phase == Phase::Running);

@@ -4,7 +4,7 @@ use super::super::machines::Job;
 use super::super::message::Msg;
 use super::super::node::{Phase, Session};
 use super::super::workload::{Answer, Client, Event, Kind};
-use super::application::{is_endless, remotes};
+use super::application::{is_endless, remotes, silence};
 use super::requests::Requests;
 use super::{crash, programs, seat, starting_since};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -47,7 +47,10 @@ fn awaited(world: &World<Msg>, session: &Session) -> Option<(NodeId, &'static st
     let reading = world.ids().find(|node| is_calm && world.actor::<Client>(*node).is_some_and(Client::is_awaited));
     let mut tests = remotes(world, Job::Test).filter(|(_, test)| test.life.phase == Phase::Running);
     let testing = || {
-        let is_stuck = || Requests::of(world, session).in_vain(world, session, None).is_some();
+        let is_stuck = || {
+            let requests = Requests::of(world, session);
+            requests.in_vain(world, session, None).or_else(|| silence(world, session, &requests)).is_some()
+        };
         tests.find(|(node, _)| !is_endless(session, *node) || is_stuck()).map(|(node, _)| (node, "is not done"))
     };
     starting
