@@ -158,7 +158,13 @@ fn check_follower((leader, leading): (NodeId, &Status), (node, status): (NodeId,
     // Entries of an older term may stay behind the leader's last until it has new ones to put there.
     let same = common(&status.log, &leading.log);
     if same < leading.log.len() {
-        let mistake = if same < leading.snapshot { "sends-no-snapshot" } else { "never-catches-up" };
+        // No line has the term of a snapshot. A wrong one fails the check of the previous entry.
+        let ends_in_old_term = status.log[..status.snapshot].last().is_some_and(|term| *term < status.term);
+        let mistake = match same < leading.snapshot {
+            true => "sends-no-snapshot",
+            false if ends_in_old_term => "snapshot-has-wrong-term",
+            false => "never-catches-up",
+        };
         let (leaders, own) = (shown_beside(&leading.log, &status.log), shown_beside(&status.log, &leading.log));
         let text = format!("{leads} with the log {leaders}, and {node} still has {own}");
         return violated(&SETTLES, mistake, text);
