@@ -11,9 +11,6 @@ use toml::{Table, Value};
 /// With how many seeds each situation must pass.
 pub const SEEDS: u64 = 10;
 
-/// The same if the settings are known to give up a guarantee that is a goal. They may keep it for ten seeds by luck.
-const SEEDS_IN_DOUBT: u64 = 100;
-
 /// All answers meet the same seeds, so an edit cannot roll the dice again. They are far from those that scenario files use.
 const FIRST_SEED: u64 = 100_000;
 
@@ -27,7 +24,7 @@ pub struct Grade {
     pub headline: String,
     /// What it spends, if the challenge has a budget.
     pub cost: Option<Cost>,
-    /// The first seed that failed, or else the last one. An answer above the budget is not run.
+    /// The first seed that failed, or else the last one. None if the answer fails for another reason than a run.
     pub seed: Option<u64>,
     /// The goals with that seed, and all other properties that broke.
     pub goals: Vec<Outcome>,
@@ -91,10 +88,9 @@ impl Challenge {
             return Ok(Grade { solved: false, headline, cost, seed: None, goals: Vec::new() });
         }
 
-        let seeds = if situations.iter().any(|it| self.gives_up_a_goal(it)) { SEEDS_IN_DOUBT } else { SEEDS };
-        let headline = format!("Solved: all goals are met with {seeds} unseen seeds.");
+        let headline = format!("Solved: all goals are met with {SEEDS} unseen seeds.");
         let mut grade = Grade { solved: true, headline, cost, seed: None, goals: Vec::new() };
-        for (passed, seed) in (FIRST_SEED..FIRST_SEED + seeds).enumerate() {
+        for (passed, seed) in (FIRST_SEED..FIRST_SEED + SEEDS).enumerate() {
             grade.seed = Some(seed);
             grade.goals.clear();
             for situation in &situations {
@@ -106,16 +102,20 @@ impl Challenge {
             if missed > 0 {
                 grade.solved = false;
                 grade.headline = failure(missed, passed, seed);
-                break;
+                return Ok(grade);
+            }
+        }
+        // No number of runs shows that a guarantee holds, so what the pattern knows of its settings decides.
+        // Recovery does not count: nothing promises it, so nearly any settings give it up.
+        let weak: Vec<_> = situations.iter().flat_map(|it| it.scenario.weak_settings()).collect();
+        for Outcome { goal, actual, met } in grade.goals.iter_mut().filter(|it| it.goal.name != "it-recovers") {
+            if let Some(weak) = weak.iter().find(|weak| weak.explains(&goal.name)) {
+                (*met, *actual) = (false, format!("not guaranteed with {}: {}", weak.setting, weak.reason));
+                (grade.solved, grade.seed) = (false, None);
+                grade.headline = "Not solved: the runs pass by luck, and these settings are not safe.".into();
             }
         }
         Ok(grade)
-    }
-
-    /// Recovery does not count: nothing promises it, so nearly any settings give it up.
-    fn gives_up_a_goal(&self, situation: &Situation) -> bool {
-        let mut given_up = situation.scenario.weak_settings().into_iter().flat_map(|weak| weak.gives_up);
-        given_up.any(|name| name != "it-recovers" && self.goals.contains_key(name))
     }
 
     /// An answer that was begun before the challenge got further variants is graded with them too.
