@@ -74,17 +74,25 @@ impl Input<'_> {
         self.one_of(&[false, true])
     }
 
-    /// A number of the range, which is at the `limit` or next to it half of the time.
+    /// A number of the range: any, one at the `limit` or next to it, or one at any distance from it.
     pub(crate) fn around(&mut self, limit: i64, range: RangeInclusive<i64>) -> i64 {
-        match self.bool() {
-            false => self.int(range),
-            true => (limit + self.one_of(&[0, -1, 1])).clamp(*range.start(), *range.end()),
-        }
+        let distance = match self.count(0..=3) {
+            0 => return self.int(range),
+            1 | 2 => self.one_of(&[0, -1, 1]),
+            _ => self.one_of(&[-1, 1]) * self.int(0..=range.end() - range.start()),
+        };
+        (limit + distance).clamp(*range.start(), *range.end())
     }
 
     /// What a clock shows: its start, a time that soon gets another digit, or a date, which does not fit into 32 bits.
     pub(crate) fn time(&mut self) -> Millis {
         self.one_of(&[0, 9_999, 1_800_000_000_000])
+    }
+
+    /// The time until the next step, where a rule has this `period`: at its end, within two of them, or up to days.
+    pub(crate) fn gap(&mut self, period: Millis) -> Millis {
+        let longest = self.one_of(&[2, 2, 2, 100_000]) * period;
+        if self.bool() { self.around(period, 0..=longest) } else { self.count(0..=2 * period as usize) as Millis }
     }
 
     /// Calls `item` for so many items. A number before each says that it is there, so shrinking can take any of them out.

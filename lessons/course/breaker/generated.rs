@@ -19,6 +19,7 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
         let [mut right, mut yours] = [Breaker::Closed { failures: 0 }; 2];
         // How many requests have passed and have no result yet.
         let mut open = 0;
+        let mut times = Vec::new();
         input.given("The breaker is new");
         input.repeat(1..=12, &mut |input| {
             let step = input.one_of(&[Send, Fail, Fail, Wait, Succeed, Late(false), Late(true)]);
@@ -29,8 +30,12 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                 Late(ok) if open > 0 => (0, Some(ok)),
                 Late(_) => return,
                 Wait => {
-                    // No sum of these is exactly the rest, at which a request may pass or not.
-                    let wait = input.one_of(&[5_001, 4_998, 3, 3_000, 86_400_000]);
+                    // Exactly at the end of a rest a request may pass or not, so no step comes then.
+                    times.push(now);
+                    let mut wait = input.gap(millis(REST));
+                    while times.iter().any(|time| *time + REST == now + span(wait)) {
+                        wait += 1;
+                    }
                     now = now + span(wait);
                     return input.given(format_args!("Then {wait} ms pass"));
                 }
@@ -60,6 +65,12 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                 Send => open += passed,
                 Late(_) => open -= 1,
                 _ => {}
+            }
+            if let Breaker::Open { since } = right {
+                let last = now.max(since + span(millis(REST) - 1));
+                let what = format!("whether a request passes {} ms later", millis(last.since(now)));
+                let passes = |part: &dyn Calls, mut copy: Breaker| part.may_pass(&mut copy, last);
+                input.equal(&what, passes(&reference::Answer, right), passes(part, yours));
             }
         });
     });

@@ -5,7 +5,7 @@ use crate::generated::Input;
 
 pub(super) fn cases(part: &dyn Tracer, cases: &mut Cases<'_>) {
     let stamp = |input: &mut Input, now: Millis| {
-        let offset = input.one_of(&[0, 1, -1, 300, -300, 60_000, -60_000]);
+        let offset = input.around(0, -60_000..=60_000);
         Stamp { time: (now + offset).max(0), count: input.int(0..=100_000) }
     };
     cases.generated(1_000, &|input| {

@@ -1,39 +1,49 @@
-//! Grants and releases in any order. An answer may number its tokens in its own way.
+//! Grants and releases in any order, and at any time. An answer may number its tokens in its own way.
+//!
+//! A later step seldom happens to expose a wrong state, so each step ends by testing the rule on a copy of the state.
 
 use super::*;
 
 pub(super) fn cases(part: &dyn Locks, cases: &mut Cases<'_>) {
-    cases.generated(700, &|input| {
+    cases.generated(1_000, &|input| {
         let (mut now, first) = (input.time(), input.int(0..=1 << 40));
-        let [mut right, mut yours] = [Lock { token: first, expires: 0 }; 2];
+        let mut lock = Lock { token: first, expires: 0 };
         input.given(format_args!("The lock is free, and its last token was {first}"));
-        // The reference's token and the answer's, for each grant.
-        let mut grants: Vec<(i64, i64)> = Vec::new();
+        let (mut tokens, mut held_until) = (Vec::new(), 0);
         input.repeat(1..=8, &mut |input| {
-            if input.bool() && !grants.is_empty() {
-                let grant = grants.len() - input.int(0..=grants.len() as i64 - 1) as usize;
-                input.given(format_args!("The token {} is released", grants[grant - 1].1));
-                reference::Answer.release(&mut right, grants[grant - 1].0);
-                return part.release(&mut yours, grants[grant - 1].1);
+            let last = tokens.last().copied().unwrap_or(first);
+            if input.bool() && !tokens.is_empty() {
+                let token = input.one_of(&tokens);
+                input.given(format_args!("The token {token} is released"));
+                part.release(&mut lock, token);
+                held_until = if token == last { 0 } else { held_until };
+            } else {
+                now += input.gap(LEASE);
+                input.given(format_args!("A request comes at {now}"));
+                let granted = part.acquire(&mut lock, now);
+                input.equal("whether the last request gets the lock", now >= held_until, granted.is_some());
+                if let Some(token) = granted {
+                    input.accept("its token", &format_args!("above {last}"), &token, token > last);
+                    tokens.push(token);
+                    held_until = now + LEASE;
+                }
             }
-            now += input.one_of(&[0, LEASE, LEASE - 1, 1, 10 * LEASE]);
-            input.given(format_args!("A request comes at {now}"));
-            let (due, token) = (reference::Answer.acquire(&mut right, now), part.acquire(&mut yours, now));
-            input.equal("whether the last request gets the lock", due.is_some(), token.is_some());
-            if let Some((due, token)) = due.zip(token) {
-                let last = grants.last().map_or(first, |(_, last)| *last);
-                input.accept("its token", &format_args!("above {last}"), &token, token > last);
-                grants.push((due, token));
+            for next in [now.max(held_until - 1), now.max(held_until)] {
+                let is_granted = part.acquire(&mut { lock }, next).is_some();
+                input.equal(&format!("whether a further request at {next} gets it"), next >= held_until, is_granted);
             }
         });
     });
     cases.generated(1_000, &|input| {
-        let [mut right, mut yours] = [Fence::default(); 2];
+        let (mut fence, mut highest) = (Fence::default(), 0);
         input.repeat(1..=6, &mut |input| {
-            let token = input.around(right.highest, 1..=1 << 40);
+            let token = input.around(highest, 1..=1 << 40);
             input.given(format_args!("A request comes with the token {token}"));
-            let is_due = reference::Answer.allows(&mut right, token);
-            input.equal("whether the last is allowed", is_due, part.allows(&mut yours, token));
+            input.equal("whether the last is allowed", token >= highest, part.allows(&mut fence, token));
+            highest = highest.max(token);
+            let older = highest - 1;
+            let is_allowed = older > 0 && part.allows(&mut { fence }, older);
+            input.equal(&format!("whether a further one with {older} is allowed"), false, is_allowed);
         });
     });
 }

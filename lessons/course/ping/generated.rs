@@ -16,7 +16,7 @@ pub(super) fn cases(part: &dyn Delivery, cases: &mut Cases<'_>) {
             let client = input.count(1..=CLIENTS as usize);
             let taken = &mut taken[client - 1];
             if input.bool() || taken.is_empty() {
-                taken.push(taken.last().unwrap_or(&0) + input.one_of(&[1, 1, 2, 9, 300]));
+                taken.push(taken.last().unwrap_or(&0) + input.int(1..=300) as u64);
             }
             let number = taken[taken.len() - 1 - input.int(0..=taken.len() as i64 - 1) as usize];
             input.given(format_args!("Request {number} of c{client} arrives"));

@@ -10,14 +10,14 @@ pub(super) fn cases(part: &dyn Limiter, cases: &mut Cases<'_>) {
         input.repeat(1..=5, &mut |input| {
             let is_set_back = input.one_of(&[false, false, false, true]) && right.tokens < BURST;
             // The milliseconds of a month do not fit into 32 bits.
-            let gap = input.around(INTERVAL, 0..=600_000) * input.one_of(&[1, 1, 1, 1, 1, 10_000]);
+            let gap = input.gap(INTERVAL) * input.one_of(&[1, 1, 1, 1, 5, 10_000]);
             now = if is_set_back { (now - gap).max(0) } else { now + gap };
             // A full bucket may keep the rest of its interval or drop it, so there is none to keep.
             let passed = now - right.refilled;
             if right.tokens + passed.max(0) / INTERVAL >= BURST {
                 now -= passed % INTERVAL;
             }
-            let requests = input.one_of(&[1, 11, 2, 5, 10]);
+            let requests = input.count(1..=11);
             input.given(format_args!("At {now} the number of requests is {requests}"));
             let admitted =
                 |part: &dyn Limiter, bucket: &mut Bucket| (0..requests).filter(|_| part.admit(bucket, now)).count();

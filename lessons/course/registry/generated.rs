@@ -18,7 +18,7 @@ pub(super) fn cases(part: &dyn Discovery, cases: &mut Cases<'_>) {
 }
 
 fn expires(part: &dyn Discovery, input: &mut Input) {
-    let length = input.one_of(&[2_000, 400, 30_000]);
+    let length = input.int(400..=30_000);
     let now = LocalTime::from_nanos((input.time() + 10 * length) as u64 * 1_000_000);
     let silence = |input: &mut Input| match input.around(length, length * 4 / 5..=10 * length) {
         // At exactly its length a lease may end or not.

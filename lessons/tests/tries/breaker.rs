@@ -273,3 +273,15 @@ fn may_retry(&self, _: u64, retries: u64) -> bool {
 fn may_retry(&self, requests: u64, retries: u64) -> bool {
     retries < requests
 }
+
+// wrong generated: closes if a late result comes after one to two seconds
+fn on_result(&self, breaker: &mut Breaker, now: LocalTime, ok: bool) {
+    let second = Span::from_secs(1)..Span::from_secs(2);
+    *breaker = match *breaker {
+        Breaker::Open { since } if second.contains(&now.since(since)) => Breaker::Closed { failures: 0 },
+        Breaker::Open { since } => Breaker::Open { since },
+        _ if ok => Breaker::Closed { failures: 0 },
+        Breaker::Closed { failures } if failures + 1 < LIMIT => Breaker::Closed { failures: failures + 1 },
+        _ => Breaker::Open { since: now },
+    };
+}
