@@ -68,14 +68,11 @@ impl Exercises {
     /// If it cannot be written.
     pub fn prepare(&self, lesson: &Lesson, language: Language) -> Result<PathBuf, String> {
         let path = self.path(lesson, language);
-        if !path.exists() {
-            let earlier = self.earlier(lesson).filter(|_| language == Language::Rust);
-            write(&path, &earlier.map_or_else(|| self.fresh(lesson, language), Ok)?)?;
-            let module = path.with_file_name("go.mod");
-            if language == Language::Go && !module.exists() {
-                write(&module, GO_MODULE)?;
-            }
+        if language == Language::Go && !path.exists() {
+            create(&path.with_file_name("go.mod"), || Ok(GO_MODULE.into()))?;
         }
+        let earlier = || self.earlier(lesson).filter(|_| language == Language::Rust);
+        create(&path, || earlier().map_or_else(|| self.fresh(lesson, language), Ok))?;
         Ok(path)
     }
 
@@ -134,7 +131,12 @@ pub(crate) fn write(path: &Path, text: &str) -> Result<(), String> {
     })
 }
 
-/// The same, but a file that has this text already keeps its time.
+/// The same for a file that the reader may edit: one that exists stays as it is.
+pub(crate) fn create(path: &Path, text: impl FnOnce() -> Result<String, String>) -> Result<(), String> {
+    if path.symlink_metadata().is_ok() { Ok(()) } else { write(path, &text()?) }
+}
+
+/// As [`write`], but a file that has this text already keeps its time.
 pub(crate) fn update(path: &Path, text: &str) -> Result<(), String> {
     if fs::read_to_string(path).is_ok_and(|old| old == text) { Ok(()) } else { write(path, text) }
 }

@@ -46,3 +46,56 @@ fn checks_that_run_side_by_side_give_the_grade_of_the_same_version_in_rust() {
     let yours = grade("yours").exits(code::VIOLATED).out;
     assert_eq!(yours.replace(r#","files":["exercises/commit.py"]"#, ""), grade("believes-all").out);
 }
+
+#[test]
+#[ignore = "needs Python"]
+fn notes_in_a_lesson_outlast_a_change_of_the_language() {
+    let place = Place::new();
+    place.run(&["lab", "start", "locks", "--language", "python"]).exits(code::VIOLATED);
+    let notes = format!("My notes\n{}", place.read("exercises/locks.md"));
+    for file in ["exercises/locks.md", "exercises/locks.svg", "graph.svg"] {
+        place.write(file, &notes);
+    }
+    place.run(&["lab", "start", "locks", "--language", "python"]).exits(code::VIOLATED);
+    place.run(&["lab", "start", "locks", "--language", "javascript"]);
+    place.run(&["lab", "graph", "--svg", "graph.svg"]).exits(code::BAD_INPUT);
+    for file in ["exercises/locks.md", "exercises/locks.svg", "graph.svg"] {
+        assert_eq!(place.read(file), notes, "{file}");
+    }
+    assert!(place.read("exercises/locks.javascript.md").contains("```javascript"));
+    assert!(!place.path("exercises/locks.python.md").exists());
+}
+
+/// The answer starts a second process, and its loop in C never lets the host's own watchdog run.
+#[test]
+#[cfg(target_os = "linux")]
+#[ignore = "needs Python"]
+fn no_process_of_an_answer_outlives_the_lab() {
+    use std::process::{Command, Stdio};
+    const ENDLESS: &str = r#"
+def acquire(lock, now):
+    import itertools, os, subprocess
+    with open("pids", "a") as file:
+        print(os.getpid(), subprocess.Popen(["sleep", "100"]).pid, file=file)
+    sum(itertools.repeat(0))
+"#;
+    let runs = |pid: &str| {
+        std::fs::read_to_string(format!("/proc/{pid}/status")).is_ok_and(|status| !status.contains("State:\tZ"))
+    };
+    for (command, signal) in [("check", "-TERM"), ("check", "-HUP"), ("check", "-KILL"), ("grade", "-KILL")] {
+        let place = Place::new();
+        place.run(&["lab", "start", "locks", "--language", "python"]).exits(code::VIOLATED);
+        place.write("exercises/locks.py", place.read("exercises/locks.py") + ENDLESS);
+        let mut lab = place.command(&["lab", command, "locks"]).stdout(Stdio::null()).spawn().unwrap();
+        let has_begun = place.wait_for_lines("pids", 1);
+        Command::new("kill").args([signal, &lab.id().to_string()]).status().unwrap();
+        lab.wait().unwrap();
+        assert!(has_begun);
+        let pids = place.read("pids");
+        let have_ended = (0..500).any(|_| {
+            std::thread::sleep(std::time::Duration::from_millis(20));
+            !pids.split_whitespace().any(runs)
+        });
+        assert!(have_ended, "{command} {signal}: {pids}");
+    }
+}

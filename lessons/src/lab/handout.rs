@@ -2,7 +2,7 @@
 
 use super::{Chosen, Lab, Result};
 use crate::Lesson;
-use crate::exercises::{self, update};
+use crate::exercises::{self, create};
 use crate::language::Language;
 use std::fs;
 use std::path::PathBuf;
@@ -14,20 +14,21 @@ impl Lab<'_> {
     /// Writes the text and its picture beside the answer. Returns where the text is.
     pub(super) fn write_handout(&self, chosen: &Chosen) -> Result<PathBuf> {
         let name = self.root.join(exercises::FOLDER).join(chosen.name());
-        let path = name.with_extension(if self.dictionary.is_empty() { "md" } else { "zh-CN.md" });
-        let text = self.console.respell(&self.handout(chosen)?);
-        // The reader may have written notes into a copy for this language.
-        if !fs::read_to_string(&path).is_ok_and(|old| old.lines().next() == text.lines().next()) {
-            update(&path, &text)?;
-            if let Some(picture) = &chosen.syllabus.picture {
-                update(&name.with_extension("svg"), &picture.svg(chosen)?)?;
-            }
+        let extension = if self.dictionary.is_empty() { "md" } else { "zh-CN.md" };
+        let language = chosen.language().unwrap_or(Language::Rust);
+        let mut path = name.with_extension(extension);
+        // A copy for another language may have the reader's notes, so it stays.
+        if fs::read_to_string(&path).is_ok_and(|old| !old.contains(&format!("<!-- For {}.", language.name()))) {
+            path = name.with_extension(format!("{}.{extension}", language.name()));
+        }
+        create(&path, || Ok(self.console.respell(&self.handout(chosen, language)?)))?;
+        if let Some(picture) = &chosen.syllabus.picture {
+            create(&name.with_extension("svg"), || picture.svg(chosen))?;
         }
         Ok(path)
     }
 
-    fn handout(&self, chosen: &Chosen) -> Result<String> {
-        let language = chosen.language().unwrap_or(Language::Rust);
+    fn handout(&self, chosen: &Chosen, language: Language) -> Result<String> {
         let mut out = format!(
             "<!-- For {}. `faultlab lab start` writes this file again if you delete it. -->\n",
             language.name()

@@ -5,6 +5,7 @@ use crate::Lesson;
 use crate::exercises::write;
 use crate::folder::Folder;
 use crate::graph::Graph;
+use std::fs;
 use std::path::Path;
 
 impl Lab<'_> {
@@ -82,7 +83,11 @@ impl Lab<'_> {
     pub(super) fn graph(&self, svg: Option<&Path>) -> Result {
         let graph = Graph::read(self.files)?;
         if let Some(path) = svg {
-            write(&self.here.join(path), &graph.svg())?;
+            let (file, text) = (self.here.join(path), graph.svg());
+            if fs::read(&file).is_ok_and(|old| !old.is_empty() && old != text.as_bytes()) {
+                return Err(format!("{} exists: delete it, or choose another name", path.display()));
+            }
+            write(&file, &text)?;
             return Ok(Exit::Passed);
         }
         self.say(text::strong("Each lesson, and what it builds on"));

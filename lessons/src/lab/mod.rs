@@ -4,6 +4,7 @@
 #![allow(clippy::disallowed_types, reason = "the lab may look at the wall clock to see whether a file was saved")]
 
 mod check;
+mod child;
 mod chosen;
 mod experiment;
 mod grade;

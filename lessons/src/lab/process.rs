@@ -1,8 +1,9 @@
 //! A host as a process of its own, so that no answer can take the lab down.
 
+use super::child::Child;
 use crate::bridge::{Program, Stopped};
 use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
-use std::process::{Child, ChildStdin, Command, Stdio};
+use std::process::{ChildStdin, Command, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use std::thread;
@@ -41,8 +42,7 @@ struct Watched {
 impl Watched {
     fn stop(&self) {
         if let Ok(mut child) = self.child.lock() {
-            let _ = child.kill();
-            let _ = child.wait();
+            let _ = child.stop();
         }
     }
 }
@@ -79,11 +79,11 @@ impl Process {
 impl Running {
     fn start(command: &mut Command) -> io::Result<Self> {
         let (output, writer) = io::pipe()?;
-        let child = command.stdin(Stdio::piped()).stdout(writer.try_clone()?).stderr(writer).spawn();
+        let child = Child::spawn(command.stdin(Stdio::piped()).stdout(writer.try_clone()?).stderr(writer), None);
         // The command must let go of the pipe, or its end would never be seen.
         command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut child = child?;
-        let requests = child.stdin.take().expect("it is piped");
+        let requests = child.process.stdin.take().expect("it is piped");
         let watched = Arc::new(Watched { child: Mutex::new(child), progress: 0.into(), overdue: false.into() });
         let weak = Arc::downgrade(&watched);
         thread::Builder::new().spawn(move || watch(&weak))?;

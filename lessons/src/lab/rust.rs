@@ -1,5 +1,6 @@
 //! Answers in Rust: compiled into a program with the simulator, run as a process of its own, and stopped when it does not come back.
 
+use super::child::{self, Child};
 use super::{Chosen, Console, Lab, Result, toolchain};
 use crate::answer::{BEGUN, Job, MARK, Reply};
 use crate::bridge::{Defect, Source};
@@ -7,7 +8,7 @@ use crate::language::Language;
 use std::env;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
+use std::process::{ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -40,16 +41,21 @@ impl Lab<'_> {
         let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
         command.args(["build", "--quiet", "--message-format", "json-diagnostic-rendered-ansi", "--profile", &profile]);
         command.args(["--example", chosen.name(), "--manifest-path"]).arg(self.root.join("lessons/Cargo.toml"));
-        let built = command.stderr(Stdio::inherit()).output();
-        let built = built.map_err(|error| toolchain::cannot_run(Language::Rust, "cargo", &error))?;
-        let said = String::from_utf8_lossy(&built.stdout);
-        let messages = said.lines().filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
-        let messages: Vec<serde_json::Value> = messages.collect();
-        for rendered in messages.iter().filter_map(|message| message["message"]["rendered"].as_str()) {
-            self.console.note(rendered.replace(DETOUR, "").trim_end());
+        let (is_built, said) =
+            child::run(command, None).map_err(|error| toolchain::cannot_run(Language::Rust, "cargo", &error))?;
+        let mut executable = None;
+        for line in said.lines() {
+            let Ok(message) = serde_json::from_str::<serde_json::Value>(line) else {
+                self.console.note(line);
+                continue;
+            };
+            if let Some(rendered) = message["message"]["rendered"].as_str() {
+                self.console.note(rendered.replace(DETOUR, "").trim_end());
+            }
+            executable = message["executable"].as_str().map(PathBuf::from).or(executable);
         }
-        match messages.iter().filter_map(|message| message["executable"].as_str()).next_back() {
-            Some(path) if built.status.success() => Ok(Program { path: path.into(), sources, running: None }),
+        match executable {
+            Some(path) if is_built => Ok(Program { path, sources, running: None }),
             _ => Err(format!("{} does not compile yet: see above", self.places(chosen))),
         }
     }
@@ -132,15 +138,7 @@ impl Program {
         let mut running = self.running.take()?;
         // It may have ended by itself, and then how it did counts.
         thread::sleep(Duration::from_millis(50));
-        let ended = running.child.try_wait().ok().flatten();
-        let _ = running.child.kill();
-        ended.or_else(|| running.child.wait().ok())
-    }
-}
-
-impl Drop for Program {
-    fn drop(&mut self) {
-        self.stop();
+        running.child.stop().ok()
     }
 }
 
@@ -163,8 +161,8 @@ fn start(program: &Path) -> std::io::Result<Running> {
     } else {
         Command::new(program)
     };
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-    let (jobs, out) = (child.stdin.take().expect("piped"), child.stdout.take().expect("piped"));
+    let mut child = Child::spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()), None)?;
+    let (jobs, out) = (child.process.stdin.take().expect("piped"), child.process.stdout.take().expect("piped"));
     let (sender, lines) = mpsc::sync_channel(LINES);
     thread::Builder::new().spawn(move || {
         let _ = BufReader::new(out).lines().map_while(std::result::Result::ok).try_for_each(|line| sender.send(line));

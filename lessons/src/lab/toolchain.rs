@@ -1,7 +1,7 @@
 //! The compilers and interpreters of Go, Java, Python and JavaScript.
 
-use super::Result;
 use super::process::Process;
+use super::{Result, child};
 use crate::Lesson;
 use crate::bridge::{Program, Source};
 use crate::exercises::{update, write};
@@ -89,11 +89,15 @@ fn compile(mut compiler: Command, source: &Source, files: &[(&str, &str)], folde
         update(&folder.join(name), text)?;
     }
     let name = compiler.get_program().to_string_lossy().into_owned();
-    let output = compiler.current_dir(folder).output().map_err(|error| cannot_run(source.language, &name, &error))?;
-    if output.status.success() {
+    // Go leaves its temporary files behind when it is killed.
+    let temporary = folder.join("tmp");
+    let _ = fs::create_dir(&temporary);
+    compiler.current_dir(folder).env("GOTMPDIR", "tmp");
+    let (is_built, said) =
+        child::run(compiler, Some(&temporary)).map_err(|error| cannot_run(source.language, &name, &error))?;
+    if is_built {
         return write(&stamp, &all);
     }
-    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     let lines = said.lines().filter(|line| !line.starts_with("# ")).take(40).map(|line| {
         let line = line.trim_start_matches("./").trim_start_matches(".\\");
         match line.strip_prefix("exercise.go:").and_then(|rest| rest.split_once(' ')) {

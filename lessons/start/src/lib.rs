@@ -37,7 +37,12 @@ fn run() -> Result<u8, String> {
     if first {
         eprintln!("That took {} s. From now on the lab starts at once.\n", begin.elapsed().as_secs());
     }
-    let ended = Command::new(&lab).args(env::args_os().skip(1)).status();
+    let mut command = Command::new(&lab);
+    command.args(env::args_os().skip(1));
+    // The lab takes the place of this process, so that signals reach it.
+    #[cfg(unix)]
+    let _ = std::os::unix::process::CommandExt::exec(&mut command);
+    let ended = command.status();
     let ended = ended.map_err(|error| format!("{} cannot be run: {error}", lab.display()))?;
     Ok(ended.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(2))
 }
