@@ -66,10 +66,15 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                 Late(_) => open -= 1,
                 _ => {}
             }
+            // An open breaker must rest to the end, whatever result still arrives. A copy is asked.
             if let Breaker::Open { since } = right {
-                let last = now.max(since + span(millis(REST) - 1));
-                let what = format!("whether a request passes {} ms later", millis(last.since(now)));
-                let passes = |part: &dyn Calls, mut copy: Breaker| part.may_pass(&mut copy, last);
+                let (last, ok) = (now.max(since + span(millis(REST) - 1)), input.bool());
+                let passes = |part: &dyn Calls, mut copy: Breaker| {
+                    part.on_result(&mut copy, now, ok);
+                    part.may_pass(&mut copy, last)
+                };
+                let (ends, later) = (if ok { "succeeds" } else { "fails" }, millis(last.since(now)));
+                let what = format!("if an old request {ends} now, whether one passes {later} ms later");
                 input.equal(&what, passes(&reference::Answer, right), passes(part, yours));
             }
         });
