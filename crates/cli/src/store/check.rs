@@ -47,7 +47,7 @@ impl<'a> Checker<'a> {
         }
         if seeds < usual {
             output::result(&format!("\nThe stage counts as passed with {usual} seeds or more.\n"))?;
-            return Ok(Exit::Passed);
+            return Ok(Exit::Unknown);
         }
         let next = match self.track.next(&project::passed()) {
             Some(next) => format!("faultlab store show {}", next.name),
