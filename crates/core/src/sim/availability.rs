@@ -1,8 +1,8 @@
 //! Availability: in which part of the time clients were served.
 //!
 //! Time is cut into windows of half a second. A window counts if it says something about the service: an operation ended in
-//! it, or a client waited through all of it. It is good if an operation succeeded in it. Windows in which no client
-//! wanted anything say nothing, so a service that is seldom asked is not taken for one that is down.
+//! it, a client waited through all of it, or no server ran in it. It is good if an operation succeeded in it. Other windows
+//! say nothing, so a service that is seldom asked is not taken for one that is down.
 //!
 //! Few numbers are enough, whatever the length of the run: how many operations wait, and how many of them have waited since
 //! the window began.
@@ -11,6 +11,18 @@ use crate::engine::{Share, Span, Time};
 
 /// A client that waits longer than that has noticed.
 const WINDOW: Span = Span::from_millis(500);
+
+/// An upper limit for the availability. A pattern attaches it if its operations can succeed while its service is down.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct MaxUptime(pub(super) Share);
+
+impl MaxUptime {
+    /// The service failed for `failed` of `all`, which may be lengths of time or counts.
+    pub fn without(failed: u128, all: u128) -> Self {
+        Self(Share::from_ppm(1_000_000 - (failed.min(all) * 1_000_000).div_ceil(all.max(1)) as u32))
+    }
+}
 
 /// Counts windows while operations begin and end.
 #[derive(Clone, Copy, Debug, Default)]
@@ -24,6 +36,8 @@ pub(super) struct Availability {
     /// Whether an operation has ended in the present window, and whether one has succeeded.
     ended: bool,
     served: bool,
+    /// Since when no server runs.
+    stopped: Option<Time>,
     /// How many earlier windows count, and how many of them are good.
     counted: u64,
     good: u64,
@@ -47,15 +61,22 @@ impl Availability {
         self.served |= well;
     }
 
+    /// A server has started or stopped, and now `any` of them runs or none.
+    pub(super) fn servers_run(&mut self, any: bool, now: Time) {
+        self.advance(now.as_nanos() / WINDOW.as_nanos());
+        self.stopped = self.stopped.or(Some(now)).filter(|_| !any);
+    }
+
     /// Closes the windows before this one.
     fn advance(&mut self, window: u64) {
         if window <= self.window {
             return;
         }
-        self.counted += u64::from(self.ended || self.carried > 0);
+        let was_stopped = self.stopped.is_some_and(|since| since.as_nanos() <= self.window * WINDOW.as_nanos());
+        self.counted += u64::from(self.ended || self.carried > 0 || was_stopped);
         self.good += u64::from(self.served);
         // Nothing happened in the windows between.
-        if self.waiting > 0 {
+        if self.waiting > 0 || self.stopped.is_some() {
             self.counted += window - self.window - 1;
         }
         self.window = window;

@@ -60,6 +60,8 @@ mod timetable;
 pub mod workload;
 mod world;
 
+#[doc(hidden)]
+pub use availability::MaxUptime;
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
 #[doc(hidden)]

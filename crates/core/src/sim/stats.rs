@@ -1,6 +1,6 @@
 //! What a run counts, with or without a trace. Its size does not grow with simulated time.
 
-use super::availability::Availability;
+use super::availability::{Availability, MaxUptime};
 use super::remark::Remark;
 use crate::engine::metrics::{Histogram, Series};
 use crate::engine::trace::{Delivery, Outcome};
@@ -74,11 +74,13 @@ pub struct Stats {
     pub writes_torn: u64,
     /// Nodes that stopped because a write or a sync failed.
     pub disk_failures: u64,
-    /// How long the operations that succeeded took.
+    /// How long the operations that succeeded took. Once the run is over it also has the ages of the open ones that are
+    /// older than the median, since they take at least that long.
     pub latency: Histogram,
-    /// The same over time.
+    /// The operations that ended, over time.
     pub series: Series,
-    availability: Availability,
+    longest: Option<Span>,
+    pub(super) availability: Availability,
     stuck: u64,
     /// How many operations were open at the last one that began before [`LATE`] tenths of the run had passed.
     open_earlier: u64,
@@ -122,6 +124,7 @@ impl Stats {
             disk_failures: 0,
             latency: Histogram::default(),
             series: Series::new(duration, SLICES),
+            longest: None,
             availability: Availability::default(),
             stuck: 0,
             open_earlier: 0,
@@ -206,10 +209,16 @@ impl Stats {
         Some(Share::from_ppm(ppm as u32))
     }
 
-    /// The share of half-second windows in which an operation succeeded, of those in which one ended or a client waited all the
-    /// time; `None` if there is none.
+    /// The longest that a client waited for an operation, whatever its outcome. Once the run is over, open ones count too.
+    pub fn longest_wait(&self) -> Option<Span> {
+        self.longest
+    }
+
+    /// The share of half-second windows in which an operation succeeded, of those in which one ended, a client waited all the
+    /// time, or no server ran; `None` if there was no operation.
     pub fn availability(&self) -> Option<Share> {
-        self.availability.share(self.duration)
+        let share = self.availability.share(self.duration).filter(|_| self.invoked > 0)?;
+        Some(self.attached().map_or(share, |MaxUptime(max)| share.min(*max)))
     }
 
     #[inline]
@@ -263,6 +272,11 @@ impl Stats {
         let slowest = if self.are_more_open() { recent().filter(|_| !self.is_slowing()) } else { self.latency.max() };
         let longest = slowest.map_or(PATIENCE, |slowest| slowest.max(PATIENCE));
         self.stuck = waits.iter().filter(|wait| **wait > longest).count() as u64;
+        self.longest = self.longest.max(waits.iter().copied().max());
+        // A young operation says nothing about its latency, and its age would only lower the percentiles.
+        if let Some(median) = self.latency.quantile(500) {
+            waits.iter().filter(|wait| **wait > median).for_each(|wait| self.latency.record(*wait));
+        }
     }
 
     /// Whether the open operations have grown until the end.
@@ -286,6 +300,7 @@ impl Stats {
 
     pub(super) fn count_return(&mut self, outcome: Outcome, latency: Span, now: Time) {
         self.availability.end(latency, now, outcome == Outcome::Ok);
+        self.longest = self.longest.max(Some(latency));
         let bin = self.series.at(now);
         match outcome {
             Outcome::Ok => {

@@ -64,7 +64,7 @@ pub(crate) const MEASURES: &[Measure] = &[
     },
     Measure {
         name: "latency_p50",
-        about: "The median latency of operations that took effect",
+        about: "The median latency of operations that took effect or are still open",
         unit: Unit::Time,
         read: |stats| quantile(stats, 500),
     },
@@ -88,13 +88,13 @@ pub(crate) const MEASURES: &[Measure] = &[
     },
     Measure {
         name: "latency_max",
-        about: "The longest latency",
+        about: "The longest that a client waited, also for an operation that failed or is still open",
         unit: Unit::Time,
-        read: |stats| stats.latency.max().map(Span::as_nanos),
+        read: |stats| stats.longest_wait().filter(|_| stats.ok > 0).map(Span::as_nanos),
     },
     Measure {
         name: "availability",
-        about: "Uptime: the share of half-second windows in which an operation took effect, of those in which a client waited for one",
+        about: "Uptime: the share of half-second windows in which an operation took effect, of those in which a client waited for one or no server ran",
         unit: Unit::Share,
         read: |stats| stats.availability().map(|s| u64::from(s.as_ppm())),
     },

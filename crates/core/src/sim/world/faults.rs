@@ -61,6 +61,7 @@ impl<P: Protocol> World<P> {
             Action::Crash(_) => self.take_down(node, cause, false),
             Action::Pause(_) if self.hosts[node.index()].up => {
                 self.hosts[node.index()].pauses += 1;
+                self.count_servers();
                 self.hosts[node.index()].look_at_machine();
                 self.trace(Some(cause), Some(node), || RecordKind::Pause);
             }
@@ -154,6 +155,7 @@ impl<P: Protocol> World<P> {
             }
         }
         let open = host.ops.clone();
+        self.count_servers();
         let id = self.outline(Some(cause), Some(node), || RecordKind::Crash { lost_writes });
         self.digest_event(node, code::CRASH);
         self.close_connections(node);
@@ -164,11 +166,19 @@ impl<P: Protocol> World<P> {
         self.changed.push(node);
     }
 
+    /// A service without a running server is down, even if no client asks for anything.
+    pub(super) fn count_servers(&mut self) {
+        let servers = || self.ids().filter(|id| !self.info(*id).client);
+        let any = servers().any(|id| self.is_up(id) && !self.is_paused(id)) || servers().next().is_none();
+        self.stats.availability.servers_run(any, self.now);
+    }
+
     pub(super) fn resume(&mut self, node: NodeId, cause: RecordId) {
         let host = &mut self.hosts[node.index()];
         host.pauses -= 1;
         if host.pauses == 0 {
             host.look_at_machine();
+            self.count_servers();
             self.trace(Some(cause), Some(node), || RecordKind::Resume);
             self.release_held(node);
             self.wake_if_waiting(node);

@@ -47,6 +47,7 @@ impl<P: Protocol> World<P> {
         self.fault_free.restart(self.now);
         let incarnation = host.incarnation;
         let torn = std::mem::take(&mut host.machine.torn);
+        self.count_servers();
         let id = self.trace(cause, Some(node), || RecordKind::Start { incarnation });
         self.digest_event(node, code::START);
         if torn {

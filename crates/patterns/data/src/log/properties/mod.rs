@@ -23,10 +23,10 @@ use super::protocol::Msg;
 use super::protocol::disk::Change;
 use super::protocol::metadata::Metadata;
 use super::{Acks, Config, Load};
-use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
+use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
-use faultlab_core::sim::World;
+use faultlab_core::sim::{Attachment, MaxUptime, World};
 use ledger::Ledger;
 pub(super) use liveness::unfinished;
 use std::sync::Arc;
@@ -184,9 +184,10 @@ impl Monitor<Msg> for Audit {
         }
         self.note_open_outcomes(world, findings);
         let log = self.records.remark();
-        if self.config.acks == Acks::None && log.counts.get("lost") > Some(&0) {
-            let warning = "with acks = \"0\" a record succeeds when it is sent, so uptime hides the missing ones.";
-            findings.remark(Remark::warning(&[warning.into()]));
+        if self.config.acks == Acks::None {
+            // A record succeeds when it is sent, even if no broker takes it.
+            let [lost, sent] = ["lost", "reported"].map(|name| log.counts[name].into());
+            findings.attach(Attachment::new(MaxUptime::without(lost, sent)));
         }
         findings.remark(log);
         consumed.into_iter().for_each(|remark| findings.remark(remark));

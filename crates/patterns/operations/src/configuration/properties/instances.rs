@@ -33,6 +33,8 @@ pub(super) struct Seen {
     pub(super) has_followed: bool,
     /// Whether it ever took over a revision older than one with which it had worked.
     pub(super) has_gone_back: bool,
+    /// Since when it is out of service. The wait for its first settings does not count.
+    pub(super) out_since: Option<Time>,
 }
 
 impl Seen {
@@ -54,7 +56,13 @@ impl Watchman {
             // After a restart it may run an older revision.
             seen.last_well = seen.last_well.max((running, now));
         }
-        let Some(instance) = world.actor::<Instance>(node).filter(|_| world.is_up(node)) else {
+        let instance = world.actor::<Instance>(node).filter(|_| world.is_up(node));
+        if instance.is_some_and(Instance::serves) {
+            self.downtime += seen.out_since.take().map_or(0, |since| now.since(since).as_nanos().into());
+        } else if instance.is_none_or(|instance| instance.running().is_some() || instance.is_blank()) {
+            seen.out_since.get_or_insert(now);
+        }
+        let Some(instance) = instance else {
             seen.well = false;
             seen.running = None;
             self.seen[place] = seen;

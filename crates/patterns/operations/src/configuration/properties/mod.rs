@@ -23,7 +23,7 @@ use answers::Answers;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
-use faultlab_core::sim::World;
+use faultlab_core::sim::{Attachment, MaxUptime, World};
 use instances::Seen;
 pub(super) use lookahead::monitor as lookahead;
 use servers::Copied;
@@ -114,6 +114,8 @@ pub struct Watchman {
     look_at: Time,
     /// Whether the centre has withdrawn a good revision by itself.
     has_withdrawn_good: bool,
+    /// The nanoseconds for which instances were out of service, without the outages that still last.
+    downtime: u128,
 }
 
 impl Watchman {
@@ -130,6 +132,7 @@ impl Watchman {
             clocks: Default::default(),
             look_at: Time::ZERO,
             has_withdrawn_good: false,
+            downtime: 0,
             config,
         }
     }
@@ -223,6 +226,10 @@ impl Monitor<Msg> for Watchman {
             findings.untested(MOVING.name, "the run ended while a stage was overdue");
         }
         // The operations of a run are those of its operators, so their success says nothing about the service.
+        let lasting =
+            self.seen.iter().filter_map(|seen| Some(u128::from(world.now().since(seen.out_since?).as_nanos())));
+        let all = u128::from(world.now().as_nanos()) * self.seen.len() as u128;
+        findings.attach(Attachment::new(MaxUptime::without(self.downtime + lasting.sum::<u128>(), all)));
         let is_stopped = |instance: &Instance| instance.running().is_some() && !instance.serves();
         let is_doomed = |instance: &Instance| instance.running().is_some_and(|it| it.quality() == Quality::Harmful);
         if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_stopped)) {
