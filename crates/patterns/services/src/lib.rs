@@ -286,7 +286,7 @@ impl Pattern for Services {
     fn monitors(config: &Config, load: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let graph = expanded(config);
         let topology = Topology::new(&graph, load);
-        let mut monitors: Vec<Box<dyn Monitor<Msg>>> = vec![Box::new(Nodes::new(&topology, load.curve.as_ref()))];
+        let mut monitors: Vec<Box<dyn Monitor<Msg>>> = vec![Box::new(Nodes::new(&topology, load))];
         if let Some(tracing) = &config.tracing {
             monitors.push(Box::new(Traces::new(tracing)));
         }

@@ -4,12 +4,12 @@
 
 use super::recovery::RECOVERS;
 use crate::message::Msg;
-use faultlab_check::{Findings, Remark};
+use faultlab_check::Findings;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
 
-/// Warns of the first fault that separates a caller from another service, and leaves out the caller's proxies.
+/// Recovery is unknown if a fault separates a caller from another service, and leaves out the caller's proxies.
 pub(super) fn note(callers: &[(NodeId, Vec<NodeId>)], world: &World<Msg>, findings: &mut Findings) {
     let service = |node: NodeId| {
         let name = world.info(node).name.as_str();
@@ -27,10 +27,10 @@ pub(super) fn note(callers: &[(NodeId, Vec<NodeId>)], world: &World<Msg>, findin
         };
         if let Some((caller, proxies)) = callers.iter().find(is_bypassed) {
             let (word, caller, proxy) = (fault.action.word(), service(*caller), service(proxies[0]));
-            findings.untested(RECOVERS.name, "the calls in a mesh went around a fault");
-            return findings.remark(Remark::warning(&[format!(
-                "`{word}` does not affect the calls of {caller}, because {proxy} makes them. Name {proxy} in the fault too."
-            )]));
+            let why = format!(
+                "`{word}` does not affect the calls of {caller}, because {proxy} makes them; name {proxy} in the fault too"
+            );
+            return findings.unknown(RECOVERS.name, why);
         }
     }
 }

@@ -12,7 +12,7 @@ use super::scaling::{self, Autoscaler};
 use super::subjects::Subjects;
 use crate::activator::Activator;
 use crate::client::Client;
-use crate::config::{Curve, Service};
+use crate::config::{Curve, Load, Service};
 use crate::controller::Controller;
 use crate::healing::properties::Healing;
 use crate::instance::Instance;
@@ -54,15 +54,16 @@ pub(crate) struct Nodes {
 }
 
 impl Nodes {
-    /// Watches a graph, whose load may follow a curve.
-    pub(crate) fn new(topology: &Topology, curve: Option<&Curve>) -> Self {
+    /// Watches a graph under this load.
+    pub(crate) fn new(topology: &Topology, load: &Load) -> Self {
+        let curve = load.curve.as_ref();
         let mut nodes = Self { tally: Tally::new(topology), curve: curve.and_then(Curve::as_read), ..Self::default() };
         for same in topology.tables().chunk_by(|one, other| std::ptr::eq(one.1, other.1)) {
             nodes.service_of.resize(same[0].0.index() + same.len(), nodes.services.len());
             nodes.services.push(same[0].1.clone());
         }
         nodes.callers_in_mesh = topology.callers_in_mesh();
-        nodes.recovery = Recovery::new(&nodes.services, curve.is_some());
+        nodes.recovery = Recovery::new(&nodes.services, load);
         let period = nodes.services.iter().filter_map(|service| service.load.as_ref()?.0.every).max();
         nodes.piles = Piles::new(curve.is_some(), period);
         nodes

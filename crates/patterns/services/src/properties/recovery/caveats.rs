@@ -1,14 +1,14 @@
 //! Why a good end may not show that the services have recovered.
 
 use super::sample::Sample;
-use super::{FLUCTUATION, RECOVERS, Recovery, background, earlier, tenth};
+use super::{FLUCTUATION, RECOVERS, Recovery, background, earlier, has_fault_struck, tenth};
 use crate::message::Msg;
 use faultlab_check::{Findings, Remark};
 use faultlab_core::engine::Time;
 use faultlab_core::sim::World;
 
 impl Recovery {
-    /// Marks the property as not tested, or warns, for each reason that applies.
+    /// Marks the property as not tested or as unknown, for each reason that applies.
     pub(super) fn note_caveats(&self, world: &World<Msg>, findings: &mut Findings) {
         self.note_open_outcome(world, findings);
         self.note_lasting_failures(findings);
@@ -38,13 +38,14 @@ impl Recovery {
         let Some([baseline, last]) = [&whole].into_iter().chain(&self.endpoints).find(|[_, last]| is_bad(*last)) else {
             return;
         };
-        if self.is_baseline_cut || baseline.failed > baseline.succeeded() {
-            findings.untested(RECOVERS.name, "operations failed before the first fault or release too");
-        }
-        findings.remark(Remark::warning(&[format!(
-            "in the last tenth of the run, {} of {} operations failed, and {} of {} did before the first fault or release.",
+        let text = format!(
+            "in the last tenth of the run, {} of {} operations failed, and {} of {} did before the first fault or release",
             last.failed, last.all, baseline.failed, baseline.all
-        )]));
+        );
+        match self.is_baseline_cut || baseline.failed > baseline.succeeded() {
+            true => findings.unknown(RECOVERS.name, text),
+            false => findings.remark(Remark::warning(&[text + "."])),
+        }
     }
 
     /// Clients that wait for each answer send less if they wait long, so the share of their successes can hide an outage.
@@ -53,10 +54,10 @@ impl Recovery {
         let length = tenth(world).min(end.since(Time::ZERO));
         let [before, after] = [end, world.until()].map(|end| self.ended.within(earlier(end, length)..end).succeeded());
         if after * 3 < before * 2 && before - after > 4 * (before + after).isqrt() {
-            findings.untested(RECOVERS.name, "clients get far fewer answers at the end");
-            findings.remark(Remark::warning(&[format!(
-                "{after} operations succeeded in the last {length} of the run, and {before} in that time before the first fault or release."
-            )]));
+            let why = format!(
+                "{after} operations succeeded in the last {length} of the run, and {before} in that time before the first fault or release"
+            );
+            findings.unknown(RECOVERS.name, why);
         }
     }
 
@@ -69,19 +70,23 @@ impl Recovery {
             let last = Sample { all: (total.all - before[index].all).max(failed), failed };
             let expected = if baseline[index].all > 0 { baseline[index] } else { Sample::PERFECT };
             if last.is_below(expected) {
-                findings.untested(RECOVERS.name, "clients are served at the end, but work that they do not see fails");
-                let warning = format!("in the last tenth of the run, {failed} of {} {}.", last.all, names[index]);
-                findings.remark(Remark::warning(&[warning]));
+                let why = format!("in the last tenth of the run, {failed} of {} {}", last.all, names[index]);
+                // A load that begins late is itself what the services must withstand, and may be refused on purpose.
+                if index == 0 && self.first_load.is_some() && !has_fault_struck(world) && self.first_release.is_none() {
+                    findings.remark(Remark::warning(&[why + "."]));
+                } else {
+                    findings.unknown(RECOVERS.name, why);
+                }
             }
         }
         // A queue that is full, or that crashes again and again, does not grow although nobody takes its messages.
         let finished = background(world)[1].all - before[1].all;
         let usual = baseline[1].all * self.last.all / (self.undisturbed as u64).max(1);
         if usual > FLUCTUATION && finished * 3 < usual {
-            findings.untested(RECOVERS.name, "clients are served at the end, but consumers finish few messages");
-            findings.remark(Remark::warning(&[format!(
-                "in the last tenth of the run, consumers finished {finished} messages. At first such a load gave {usual}."
-            )]));
+            let why = format!(
+                "in the last tenth of the run, consumers finished {finished} messages; at first such a load gave {usual}"
+            );
+            findings.unknown(RECOVERS.name, why);
         }
     }
 }

@@ -5,17 +5,18 @@
 //! cold start or a peak only the last quarter of that time is the baseline, or those failures would excuse lasting damage.
 //!
 //! An operation without a timeout may never end, so those that have waited for very long count as well: as many as begin in a tenth of the
-//! run. Otherwise a service whose callers all wait for ever would seem to work.
+//! run. Otherwise a service whose callers all wait for ever would seem to work. In a closed loop one such operation is enough: its
+//! client asks for nothing more, and the successes of the others would hide it.
 
 mod caveats;
 mod doubts;
 mod sample;
 
 use super::piles::{Began, Pile};
-use crate::config::{OwnLoad, Service};
+use crate::config::{Load, OwnLoad, Service};
 use crate::message::Msg;
 use crate::{CONSUMED, DEAD_LETTERS, OWN_FAILURES, OWN_REQUESTS};
-use faultlab_check::{Findings, Kind, Property, Remark};
+use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Counter;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -53,6 +54,8 @@ pub(super) struct Recovery {
     batches: Vec<OwnLoad>,
     /// Whether the load of the clients follows a curve.
     has_curve: bool,
+    /// Whether each client waits for its answer before it asks again.
+    is_closed: bool,
     /// Whether instances break by themselves, at any time.
     breaks: bool,
     /// How long it takes at most until an instance that starts gets requests.
@@ -109,7 +112,7 @@ fn background(world: &World<Msg>) -> [Sample; 2] {
 
 impl Recovery {
     /// Watches a graph of these services.
-    pub(super) fn new(services: &[Service], has_curve: bool) -> Self {
+    pub(super) fn new(services: &[Service], load: &Load) -> Self {
         let releases = services.iter().filter_map(|service| Some(Time::ZERO + service.release.as_ref()?.0.at));
         let loads = services.iter().filter_map(|service| service.load).filter(|load| !load.0.from.is_zero());
         let loads = loads.map(|load| Time::ZERO + load.0.from);
@@ -123,7 +126,8 @@ impl Recovery {
             breaks: services.iter().any(|service| service.breaks.is_some()),
             first_load: loads.min(),
             batches: services.iter().filter_map(|it| Some(it.load?.0)).filter(|load| load.lasts.is_some()).collect(),
-            has_curve,
+            has_curve: load.curve.is_some(),
+            is_closed: load.pace.think.is_some(),
             startup: services.iter().map(startup).max().unwrap_or(Span::ZERO),
             ..Self::default()
         }
@@ -240,9 +244,7 @@ impl Recovery {
         let Some(Pile { text, is_old, began, .. }) = pile else { return findings.reached(&RECOVERS) };
         let has_own_cause = self.has_curve || !self.batches.is_empty();
         if began == Began::InLastTenth || began == Began::Late && (has_own_cause || !self.had_time(world)) {
-            findings.untested(RECOVERS.name, "a backlog grows at the end, and only a longer run can tell");
-            findings.remark(Remark::warning(&[format!("{text}.")]));
-            findings.reached(&RECOVERS);
+            findings.unknown(RECOVERS.name, format!("only a longer run can tell: {text}"));
         } else if is_old {
             findings.unknown(RECOVERS.name, format!("the load is too high for the capacity or for the limits, such as `prefetch` or `timeout`, even without a fault: {text}"));
         } else if !self.had_time(world) {
@@ -259,17 +261,21 @@ impl Recovery {
         let newly_stuck =
             self.waits(world).filter(|waited| (patience..patience + tenth(world)).contains(waited)).count();
         let last = self.last.with_stuck(newly_stuck as u64);
+        // One that has not waited much longer than others took to fail may be about to time out.
+        let hopeless = patience.max(world.stats().longest_wait().unwrap_or(Span::ZERO).times(2));
+        let has_hung_client = self.is_closed && self.waits(world).any(|waited| waited > hopeless);
         if !self.is_disturbed(world) {
             findings.untested(RECOVERS.name, "there was no fault or release to recover from");
             return match last.is_clearly_below(self.first) {
                 true => findings.unknown(RECOVERS.name, "more and more operations fail, although there is no fault"),
+                false if has_hung_client => findings.unknown(RECOVERS.name, "clients hang, although there is no fault"),
                 false => self.judge_backlog(world, pile, findings),
             };
         }
         // Without a baseline that worked, only a good end says anything.
         let has_baseline = self.baseline.succeeded() > 0;
         let expected = if has_baseline { self.baseline } else { Sample::PERFECT };
-        let works = self.last.all > 0 && !last.is_below(expected);
+        let works = self.last.all > 0 && !last.is_below(expected) && !has_hung_client;
         // A rare endpoint may be dead although most operations succeed.
         let samples = self.endpoints_within(self.usual.max(self.lately).times(2), world);
         let mut endpoints = names.iter().zip(&samples).filter(|_| works);
@@ -278,7 +284,7 @@ impl Recovery {
             self.note_caveats(world, findings);
             return self.judge_backlog(world, pile, findings);
         }
-        let hangs = self.last.all == 0 && stuck > 0 && self.has_come_to_a_halt(world);
+        let hangs = has_hung_client || self.last.all == 0 && stuck > 0 && self.has_come_to_a_halt(world);
         let outage = Sample::default().with_stuck(self.in_a_row);
         let is_clear = hangs || last.is_clearly_below(expected) || last.all > 0 && outage.is_clearly_below(expected);
         let doubts = [
