@@ -84,7 +84,10 @@ impl Safety {
             self.has_locked_prevote = self.evidence.locks_before(signed).next().is_some();
         }
         let Some(conviction) = self.evidence.against(signed) else { return };
-        self.convicted.insert(conviction.validator());
+        // After a fork it has those who are to blame for that.
+        if self.fork.is_none() {
+            self.convicted.insert(conviction.validator());
+        }
         match (conviction.offence, conduct) {
             (Offence::Equivocation, Conduct::Correct | Conduct::Standby) => {
                 findings.violated(&SIGNS_ONCE, conviction.to_string());
@@ -102,6 +105,9 @@ impl Safety {
         if !self.evidence.log.votes(slot, Some(block)).any(|proposal| proposal.signer() == proposer) {
             let text = format!("{} commits block {block:?}, which {} did not propose", node_name(node), name(proposer));
             findings.violated(&VALIDITY, text);
+        }
+        if self.fork.is_some() {
+            return;
         }
         let first = self.chain.get(height as usize - 1);
         self.has_compared |= first.is_some_and(|(first, other)| *other != node || first.block != block);
@@ -157,9 +163,6 @@ impl Monitor<Msg> for Safety {
             // The first nodes are the validators. Twins, standbys and signers follow.
             let is_honest = node.0 < self.config.validators && self.config.conduct(Identity(node.0)) != Conduct::Twins;
             for change in world.became_confirmed(*node) {
-                if self.fork.is_some() {
-                    return;
-                }
                 if let Some(signed) = change.statement().filter(|signed| self.evidence.add(signed)) {
                     self.examine(signed, findings);
                 } else if let (Change::Commit(certificate), true) = (change, is_honest) {

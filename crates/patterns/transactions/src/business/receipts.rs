@@ -27,9 +27,6 @@ pub const TWICE: Property = Property::always(
     "Clients repeat requests that are not answered. A transfer that is carried out twice keeps the sum of all accounts and is wrong.",
 );
 
-/// Why a run says nothing about the properties that may break in the wake of another.
-pub(crate) const NOT_JUDGED: &str = "a transaction that had violated another property was not judged further";
-
 /// Which operation a client has begun last, and under which number.
 type Latest<P> = fn(&World<P>, NodeId) -> Option<(OpId, DealId)>;
 
@@ -40,8 +37,6 @@ struct Receipt {
     /// Whether its client was told that it is done; `None` without an answer, or if the answer leaves the outcome open.
     told: Option<bool>,
     done: bool,
-    /// Only its entries in the books are still followed.
-    is_excused: bool,
 }
 
 /// A client that reads accounts, and what they held at each moment since it asked.
@@ -155,7 +150,7 @@ impl Receipts {
     pub fn begins(&mut self, op: OpId, number: DealId) {
         if let Some(deal) = self.wanted.remove(&op) {
             self.open.insert(op, number);
-            self.deals.insert(number, Receipt { deal, told: None, done: false, is_excused: false });
+            self.deals.insert(number, Receipt { deal, told: None, done: false });
         } else if self.looks.iter().any(|look| look.op == op) {
             // A client that crashes before its start is durable has sent nothing, and uses its numbers again.
             self.deals.remove(number);
@@ -164,7 +159,7 @@ impl Receipts {
 
     /// A deal is decided for good, and will be entered in all books.
     pub fn took_effect(&mut self, number: DealId, findings: &mut Findings) {
-        let Some(receipt) = self.deals.get_mut(number).filter(|receipt| !receipt.is_excused) else { return };
+        let Some(receipt) = self.deals.get_mut(number) else { return };
         if std::mem::replace(&mut receipt.done, true) {
             findings.violated(&TWICE, format!("{:?} takes effect a second time", receipt.deal));
         } else if receipt.told == Some(false) {
@@ -191,19 +186,12 @@ impl Receipts {
         self.entered(party, number, true);
     }
 
-    /// A deal is not judged any more, because something that explains the rest was said about it.
-    pub fn excuse(&mut self, number: DealId) {
-        if let Some(receipt) = self.deals.get_mut(number) {
-            receipt.is_excused = true;
-        }
-    }
-
     /// A client was answered: that its deal is done, that it is not, or neither.
     pub fn hear(&mut self, op: OpId, told: Option<bool>, findings: &mut Findings) {
         self.wanted.remove(&op);
         self.looks.retain(|look| look.op != op);
         let receipt = self.open.remove(&op).and_then(|number| self.deals.get_mut(number));
-        let Some(receipt) = receipt.filter(|receipt| !receipt.is_excused) else { return };
+        let Some(receipt) = receipt else { return };
         receipt.told = told;
         if told == Some(false) && receipt.done {
             let text = format!("the client was told that {:?} does not take effect, but it did", receipt.deal);
@@ -274,17 +262,11 @@ impl Receipts {
     /// The run is over: what was promised to clients is decided.
     pub fn end(&self, findings: &mut Findings) {
         let mut receipts = self.deals.iter().map(|(_, receipt)| receipt);
-        if let Some(receipt) =
-            receipts.find(|receipt| receipt.told == Some(true) && !receipt.done && !receipt.is_excused)
-        {
+        if let Some(receipt) = receipts.find(|receipt| receipt.told == Some(true) && !receipt.done) {
             let text = format!("the client was told that {:?} is done, but it never took effect", receipt.deal);
             findings.violated(self.promised, text);
         }
-        if self.deals.iter().any(|(_, receipt)| receipt.is_excused) {
-            for property in [&TWICE, self.told, self.promised] {
-                findings.untested(property.name, NOT_JUDGED);
-            }
-        } else if !self.deals.iter().any(|(_, receipt)| receipt.done) {
+        if !self.deals.iter().any(|(_, receipt)| receipt.done) {
             findings.untested(TWICE.name, "no deal took effect");
         }
     }

@@ -13,7 +13,6 @@ use super::disk::{Disk, State, Write, conflict};
 use super::message::{Answer, Msg};
 use super::participant::Participant;
 use super::txn::{Decision, Serial, Txn, Why};
-use crate::business::receipts::NOT_JUDGED;
 use crate::business::{Audit, DealId, Party, Receipts, Totals};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
@@ -41,6 +40,8 @@ struct Seen {
     orphaned_in: Option<u32>,
     /// Whether a client was told that it is committed.
     acknowledged: bool,
+    /// A participant whose vote was missing when it was committed.
+    without_vote: Option<NodeId>,
 }
 
 /// A transaction at one participant.
@@ -242,10 +243,8 @@ impl Promises {
         }
         seen.branches[place].has_withdrawn |= before.is_some_and(State::in_doubt);
         let committed = seen.branches.iter().find(|other| other.ever == Some(Decision::Commit));
-        if seen.acknowledged && committed.is_none() {
+        if seen.acknowledged {
             findings.violated(&SURVIVAL, format!("{name} aborts {txn}, which was reported to its client as committed"));
-        } else if seen.acknowledged {
-            findings.untested(SURVIVAL.name, NOT_JUDGED);
         }
         if seen.decided {
             let at = |other: &Place| format!("at {}", world.info(NodeId(other.party)).name);
@@ -266,11 +265,8 @@ impl Promises {
     fn decide(&mut self, world: &World<Msg>, txn: Txn, findings: &mut Findings) {
         let Some(seen) = self.txns.get_mut(txn).filter(|seen| !seen.decided) else { return };
         seen.decided = true;
-        match seen.deal {
-            // Its coordinator has aborted it: atomicity is broken, and that is said already.
-            Some(deal) if seen.refused => self.receipts.excuse(deal),
-            Some(deal) => self.receipts.took_effect(deal, findings),
-            None => {}
+        if let Some(deal) = seen.deal {
+            self.receipts.took_effect(deal, findings);
         }
         let effects = seen.branches.iter().map(|place| place.effect);
         self.audit.pending(|pending| effects.for_each(|effect| *pending += effect));
@@ -286,19 +282,17 @@ impl Promises {
             if has_withdrawn && self.phases == Phases::Three {
                 findings.violated(&ATOMICITY, format!("{txn} is aborted at {name} and committed by its coordinator"));
             } else if !state.is_some_and(|state| state.in_doubt() || state == State::Committed) {
-                without_vote.push((has_withdrawn, name));
+                without_vote.push((has_withdrawn, name, *participant));
             }
         }
         // One that has withdrawn may only have learned that another never voted.
-        let Some((has_withdrawn, name)) = without_vote.into_iter().min() else { return };
+        let Some((has_withdrawn, name, participant)) = without_vote.into_iter().min() else { return };
         let text = match has_withdrawn {
             true => format!("{txn} is committed, but {name} has aborted it after voting yes"),
             false => format!("{txn} is committed, but {name} has not voted yes, or has lost its vote"),
         };
         findings.violated(&EVERY_VOTE, text);
-        for property in [ATOMICITY, SURVIVAL] {
-            findings.untested(property.name, NOT_JUDGED);
-        }
+        seen.without_vote = Some(participant);
     }
 
     fn coordinator(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
@@ -362,7 +356,9 @@ impl Promises {
             |txn, place: &Place| world.confirmed(NodeId(place.party)).branches.get(txn).map(|branch| branch.state);
         let again = |txn, place: &Place| durable(txn, place).is_some_and(State::in_doubt);
         // The answer to its client may still be on its way.
-        let is_split = |seen: &Seen| seen.decided && seen.branches.iter().any(|place| place.has_withdrawn);
+        let has_aborted = |place: &Place| place.has_withdrawn || place.ever == Some(Decision::Abort);
+        let is_split =
+            |seen: &Seen| seen.without_vote.is_some() || seen.decided && seen.branches.iter().any(has_aborted);
         let goes = |txn, seen: &Seen| {
             !is_split(seen) && !seen.branches.iter().any(|place| open(place) || is_syncing(place) || again(txn, place))
         };
@@ -394,6 +390,23 @@ impl Promises {
         }
     }
 
+    /// A participant that had not voted could still get the transaction, so only the end of the run shows that it is lost there.
+    fn missing_parts(&self, world: &World<Msg>, findings: &mut Findings) {
+        for (txn, seen) in self.txns.iter() {
+            let commits =
+                |place: &&Place| place.ever == Some(Decision::Commit) || place.state.is_some_and(State::in_doubt);
+            let mut parties = seen.branches.iter().filter(commits).map(|place| NodeId(place.party));
+            let Some(node) = seen.without_vote.filter(|node| parties.all(|party| party != *node)) else { continue };
+            let text = format!("{txn} is committed, but not at {}", world.name(node));
+            if seen.acknowledged {
+                findings.violated(&SURVIVAL, format!("{text}, although its client was told so"));
+            }
+            if seen.branches.iter().any(|place| place.ever == Some(Decision::Commit)) {
+                findings.violated(&ATOMICITY, text);
+            }
+        }
+    }
+
     fn clients(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {
             let HistoryEvent::Return { id, ret: Some(answer), .. } = event else { continue };
@@ -405,15 +418,12 @@ impl Promises {
                     }
                     if let Some(seen) = self.txns.get_mut(*txn) {
                         seen.acknowledged = true;
-                        let withdrawn = seen.branches.iter().find(|place| place.has_withdrawn);
-                        if let Some(place) = withdrawn.filter(|_| self.phases == Phases::Three) {
+                        if let Some(place) = seen.branches.iter().find(|place| place.ever == Some(Decision::Abort)) {
                             let name = world.name(NodeId(place.party));
                             findings.violated(
                                 &SURVIVAL,
                                 format!("{name} has lost {txn}, which was reported to its client as committed"),
                             );
-                        } else if seen.branches.iter().any(|place| place.ever == Some(Decision::Abort)) {
-                            findings.untested(SURVIVAL.name, NOT_JUDGED);
                         }
                     }
                 }
@@ -484,6 +494,7 @@ impl Monitor<Msg> for Promises {
             let books = world.confirmed(node).books.iter();
             books.for_each(|books| self.receipts.close(&world.info(node).name, books, findings));
         }
+        self.missing_parts(world, findings);
         self.receipts.end(findings);
         self.audit.end(findings);
         let mut is_blocked = false;

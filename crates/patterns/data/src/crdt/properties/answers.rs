@@ -43,7 +43,8 @@ impl Observer {
 
     fn verify(&mut self, open: &Open, answer: &Answer) -> Result<(), String> {
         if open.op.is_read() {
-            return if open.values.contains(answer) { Ok(()) } else { Err("which its replica did not have".into()) };
+            let is_right = open.values.contains(answer) || self.has_wrong_value;
+            return if is_right { Ok(()) } else { Err("which its replica did not have".into()) };
         }
         let needed = self.config.copies;
         let dot = open.dots.iter().rfind(|dot| self.made[*dot].holders.count_ones() >= needed);

@@ -121,10 +121,10 @@ pub(super) struct Observer {
     requests: OrderedMap<(NodeId, u64), (OpId, Op)>,
     /// The reads that together show the whole value.
     queries: OrderedSet<Op>,
-    /// After a violation the models no longer describe the replicas.
+    /// Whether a replica has an update that its model cannot follow.
     derailed: bool,
-    /// The property of that violation.
-    violated: Option<&'static str>,
+    /// Whether a replica has had another value than its model, which then cannot tell what a read should return.
+    has_wrong_value: bool,
 }
 
 impl Observer {
@@ -138,15 +138,7 @@ impl Observer {
             requests: OrderedMap::new(),
             queries: OrderedSet::new(),
             derailed: false,
-            violated: None,
-        }
-    }
-
-    fn report(&mut self, result: Result<(), Broken>, findings: &mut Findings) {
-        if let Err((claim, text)) = result {
-            findings.violated(claim, text);
-            self.derailed = true;
-            self.violated = Some(claim.name);
+            has_wrong_value: false,
         }
     }
 }
@@ -158,8 +150,9 @@ impl Monitor<Msg> for Observer {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {
-            let result = self.listen(world, event);
-            self.report(result, findings);
+            if let Err((claim, text)) = self.listen(world, event) {
+                findings.violated(claim, text);
+            }
         }
         for node in world.acted() {
             match replica(world, *node) {
@@ -175,10 +168,8 @@ impl Monitor<Msg> for Observer {
             self.compare(world, node, &all, findings);
         }
         self.count_losses(world, findings);
-        for property in [UNIQUE, CAUSAL, SPECIFIED, TRUE, KEPT] {
-            if self.violated.is_some_and(|violated| violated != property.name) {
-                findings.untested(property.name, "another violation ended its check");
-            }
+        if self.has_wrong_value {
+            findings.untested(TRUE.name, "a replica had a wrong value, so reads could not be checked");
         }
     }
 }

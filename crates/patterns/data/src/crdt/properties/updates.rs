@@ -1,7 +1,7 @@
 //! Which updates a replica makes and applies, and its value afterwards.
 
 use super::model::{has, lacking};
-use super::{Broken, CAUSAL, CONVERGENT, Made, Observer, SPECIFIED, TRUE, UNIQUE, View, replica};
+use super::{Broken, CAUSAL, CONVERGENT, KEPT, Made, Observer, SPECIFIED, TRUE, UNIQUE, View, replica};
 use crate::crdt::Op;
 use crate::crdt::message::Msg;
 use crate::crdt::replica::Replica;
@@ -18,13 +18,19 @@ impl Observer {
     /// Judges a replica that has handled an input.
     pub(super) fn judge(&mut self, world: &World<Msg>, node: NodeId, replica: &Replica, findings: &mut Findings) {
         let mut queries = Vec::new();
-        if !self.derailed {
-            let result = self.follow(world, node, replica, &mut queries);
-            self.report(result.map_err(|(claim, text)| (claim, format!("{} {text}", world.info(node).name))), findings);
+        if !self.derailed
+            && let Err((claim, text)) = self.follow(world, node, replica, &mut queries)
+        {
+            findings.violated(claim, format!("{} {text}", world.info(node).name));
+            self.derailed = true;
+            for other in [UNIQUE, CAUSAL, SPECIFIED, TRUE, KEPT].iter().filter(|other| *other != claim) {
+                findings
+                    .untested(other.name, "after another violation, the updates of a replica could not be followed");
+            }
         }
         let writes = world.node(node).disk().journal.len();
         let wrote = std::mem::replace(&mut self.views[node.index()].journal, writes) != writes;
-        if self.queries.len() <= FEW_KEYS && (wrote || self.derailed || !queries.is_empty()) {
+        if self.queries.len() <= FEW_KEYS && (wrote || self.derailed || self.has_wrong_value || !queries.is_empty()) {
             queries.clear();
             queries.extend(self.queries.iter());
         }
@@ -116,9 +122,10 @@ impl Observer {
             peers.filter_map(|peer| Some((peer, &replica(world, peer)?.document))).find(|it| it.1.seen() == seen);
         for query in queries {
             let (value, expected) = (document.read(*query), self.views[node.index()].model.read(*query));
-            if value != expected && !self.derailed {
+            if value != expected && !self.derailed && !self.has_wrong_value {
                 let text = format!("{name} answers `{query}` with {value}, but its updates {seen} give {expected}");
-                self.report(Err((&SPECIFIED, text)), findings);
+                findings.violated(&SPECIFIED, text);
+                self.has_wrong_value = true;
             }
             if let Some((peer, other)) = twin.map(|(peer, twin)| (peer, twin.read(*query))).filter(|it| it.1 != value) {
                 let peer = &world.info(peer).name;

@@ -124,8 +124,7 @@ impl Aggregation {
         };
         let config = &self.federation.config;
         if votes.len() < config.buffer.unwrap_or(config.min_updates) as usize {
-            return findings
-                .violated(&AGGREGATE, format!("round {round} makes a model of only {} updates", votes.len()));
+            findings.violated(&AGGREGATE, format!("round {round} makes a model of only {} updates", votes.len()));
         }
         let liars = votes.iter().filter(|vote| !vote.is_honest).count();
         let tolerated = config.tolerated(votes.len());
@@ -146,21 +145,24 @@ impl Aggregation {
             let slack = rounding + 1e-9 * (1.0 + size);
             let what = |digits: usize| format!("round {round} changes weight {weight} by {step:.digits$}");
             if !self.is_aggregate(&votes, weight, step, slack) {
-                if liars > 0 {
-                    findings.untested(OUTVOTED.name, "a model was not the aggregate of its updates");
-                }
                 let what = format!("{}, which is not the aggregate of its {} updates", what(4), votes.len());
-                return findings.violated(&AGGREGATE, what);
+                findings.violated(&AGGREGATE, what);
             }
             let honest = || votes.iter().filter(|vote| vote.is_honest).map(|vote| vote.change[weight]);
             let (low, high) = (honest().fold(f64::INFINITY, f64::min), honest().fold(f64::NEG_INFINITY, f64::max));
-            if liars <= tolerated && !(low - slack..=high + slack).contains(&step) {
+            if !(1..=tolerated).contains(&liars) || (low - slack..=high + slack).contains(&step) {
+                continue;
+            }
+            let goes_as_far = |vote: &Vote| (vote.change[weight] - step) * (step - low).signum() >= -slack;
+            if !votes.iter().any(goes_as_far) {
+                findings.untested(OUTVOTED.name, "a model moved further than any update, so no liar was the cause");
+            } else {
                 // Enough digits to show that the step lies outside.
                 let gap = (low - step).max(step - high);
                 let digits = (4..12).find(|digits| gap * 10_u64.pow(*digits) as f64 >= 2.0).unwrap_or(12) as usize;
                 let what =
                     format!("{}, but the honest clients ask for {low:.digits$} to {high:.digits$}", what(digits));
-                return findings.violated(&OUTVOTED, what);
+                findings.violated(&OUTVOTED, what);
             }
         }
     }

@@ -125,7 +125,7 @@ impl Watchman {
         let withdrawn = self.account.find(running).and_then(|entry| entry.withdrawn);
         if let Some(since) = withdrawn.filter(|since| *since <= settled) {
             let text = format!("{} runs {running}, which was withdrawn at {since}", name(world, node));
-            return findings.violated(&ROLLED_BACK, text);
+            findings.violated(&ROLLED_BACK, text);
         }
         if running < meant {
             let since = stand.since;

@@ -80,7 +80,7 @@ impl Qubits {
             let (claimed, truth) = (words(claim), words((pair.name, pair.frame)));
             let seen =
                 format!("{who} delivered {claimed}, but its qubit belongs to {truth}, between {left} and {right}");
-            return findings.violated(&AGREE, seen);
+            findings.violated(&AGREE, seen);
         }
         let now = world.local_clock(config.environment());
         let age = now.since(pair.born);
