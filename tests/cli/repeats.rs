@@ -28,6 +28,20 @@ fn the_same_run_is_the_same_and_another_seed_parts_somewhere() {
 }
 
 #[test]
+fn runs_that_reached_a_limit_are_not_the_same() {
+    for limit in ["trace = 20", "events = 20"] {
+        let calm = format!("{GOOD}limits.{limit}\n");
+        let late = format!("{calm}fault = [{{ at = '1500ms', for = '100ms', crash = 'server' }}]\n");
+        let place = Place::with(&[("calm.toml", &calm), ("late.toml", &late)]);
+        place.run(&["run", "calm.toml", "late.toml", "--no-page"]);
+        let found = place.run(&["diff", "out/echo/calm", "out/echo/late"]).exits(code::UNKNOWN);
+        assert!(found.out.contains("UNKNOWN: the first "), "{}", found.out);
+        let told = place.run(&["compare", "calm.toml", "late.toml"]).out;
+        assert!(told.contains("They part after") || told.contains("the rest is unknown"), "{told}");
+    }
+}
+
+#[test]
 fn a_single_changed_record_is_shown_from_both_sides() {
     let place = Place::with(&[("good.toml", GOOD)]);
     place.run(&["run", "good.toml", "--quiet"]).exits(code::PASSED);

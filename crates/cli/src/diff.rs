@@ -1,7 +1,7 @@
 //! `faultlab diff`: where two runs part.
 
 use super::Exit;
-use super::output::{self, BAD, BOLD, DIM, Failure, GOOD, styled};
+use super::output::{self, BAD, BOLD, DIM, DOUBTFUL, Failure, GOOD, styled};
 use faultlab_report::diff::{Difference, diff};
 use faultlab_report::jsonl;
 use std::fmt::Write as _;
@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 /// Compare two traces and show the first event that differs
 ///
-/// The exit code is 0 if the runs are the same, and 1 if they differ.
+/// The exit code is 0 if the runs are the same, 1 if they differ, and 4 if they agree as far as a limit let them be recorded.
 #[derive(clap::Args)]
 pub(super) struct Arguments {
     /// The first trace, or the folder of a run
@@ -33,7 +33,11 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         true => output::data(&json(&found))?,
         false => output::result(&describe(&found))?,
     }
-    Ok(if found.is_none() { Exit::Passed } else { Exit::Violated })
+    Ok(match found.first {
+        Some(_) => Exit::Violated,
+        None if found.is_cut => Exit::Unknown,
+        None => Exit::Passed,
+    })
 }
 
 /// Compares two traces on disk.
@@ -41,7 +45,16 @@ pub(super) fn compare(left: &Path, right: &Path) -> super::Result<Difference> {
     let unreadable = |error: io::Error| {
         Failure::input(format!("a trace cannot be read: {error}"), "it must be text, one record a line")
     };
-    diff(open(left)?.1, open(right)?.1).map_err(unreadable)
+    let (left, right) = (open(left)?, open(right)?);
+    let mut found = diff(left.1, right.1).map_err(unreadable)?;
+    found.is_cut |= found.is_none() && (was_stopped(&left.0) || was_stopped(&right.0));
+    Ok(found)
+}
+
+/// Whether the run of a trace reached its limit of events. Only the summary beside it says so.
+fn was_stopped(trace: &Path) -> bool {
+    let summary = std::fs::read(trace.with_file_name("summary.json")).unwrap_or_default();
+    serde_json::from_slice::<serde_json::Value>(&summary).is_ok_and(|summary| summary["end"] == "event-limit")
 }
 
 /// Opens a trace, or that of the folder which a run left; says where it lies.
@@ -63,6 +76,11 @@ pub(super) fn describe(found: &Difference) -> String {
     if let Some((left, right)) = &found.headers {
         let _ = writeln!(out, "{}\n  A {left}\n  B {right}", styled(BOLD, "The headers of the traces differ"));
     }
+    if found.is_cut {
+        let cure = "raise `trace` or `events` in [limits] to compare the rest";
+        let _ = writeln!(out, "{}: the first {} records agree; {cure}", styled(DOUBTFUL, "UNKNOWN"), found.common);
+        return out;
+    }
     let Some((left, right)) = &found.first else {
         let _ = writeln!(out, "{}: all {} records agree", styled(GOOD, "SAME"), found.common);
         return out;
@@ -83,7 +101,8 @@ fn json(found: &Difference) -> String {
     };
     let first = found.first.as_ref().map(|(left, right)| serde_json::json!({ "a": record(left), "b": record(right) }));
     let value = serde_json::json!({
-        "same": found.is_none(),
+        "same": found.is_none() && !found.is_cut,
+        "cut": found.is_cut,
         "common": found.common,
         "headers_differ": found.headers.is_some(),
         "first": first,

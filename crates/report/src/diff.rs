@@ -22,10 +22,12 @@ pub struct Difference {
     pub common: u64,
     /// The first record that differs, on both sides; `None` on a side whose trace has ended.
     pub first: Option<(Option<String>, Option<String>)>,
+    /// Whether the comparison ended where a trace had reached its limit, so that the rest of the runs is unknown.
+    pub is_cut: bool,
 }
 
 impl Difference {
-    /// Whether the runs are the same: all records agree, whatever the headers say.
+    /// Whether no difference was found, whatever the headers say. The runs are then the same, unless a trace [is cut](Self::is_cut).
     pub fn is_none(&self) -> bool {
         self.first.is_none()
     }
@@ -42,9 +44,14 @@ pub fn diff(left: impl BufRead, right: impl BufRead) -> io::Result<Difference> {
     if !is_same(headers.0, headers.1) {
         difference.headers = Some((headers.0.to_owned(), headers.1.to_owned()));
     }
+    let (is_left_cut, is_right_cut) = (is_cut(headers.0), is_cut(headers.1));
     let mut before = VecDeque::new();
     loop {
         match (left.next()?, right.next()?) {
+            (left, right) if left.is_none() && is_left_cut || right.is_none() && is_right_cut => {
+                difference.is_cut = true;
+                break;
+            }
             (None, None) => break,
             (Some(left), Some(right)) if is_same(left, right) => {
                 difference.common += 1;
@@ -61,6 +68,11 @@ pub fn diff(left: impl BufRead, right: impl BufRead) -> io::Result<Difference> {
     }
     difference.before = before.into();
     Ok(difference)
+}
+
+/// Whether the trace with this header lacks the last records of its run.
+fn is_cut(header: &str) -> bool {
+    serde_json::from_str::<serde_json::Value>(header).is_ok_and(|header| header["left_out"].as_u64() > Some(0))
 }
 
 /// Whether two texts are the same value. Equal texts are, and most are equal.
@@ -90,6 +102,16 @@ mod tests {
         let found =
             of("{\"a\":1}\n{\"t\":1,\"x\":\"é\"}\n", "\u{feff}{\"a\": 1}\r\n{\"x\": \"\\u00e9\", \"t\": 1}\r\n\r\n");
         assert!(found.is_none() && found.headers.is_none() && found.common == 1, "{found:?}");
+    }
+
+    #[test]
+    fn what_lies_behind_the_limit_of_a_trace_is_unknown() {
+        let (cut, whole) = ("{\"left_out\":5}\n1\n", "{\"left_out\":0}\n1\n2\n");
+        for found in [of(cut, cut), of(cut, whole), of(whole, cut)] {
+            assert!(found.is_cut && found.is_none() && found.common == 1, "{found:?}");
+        }
+        assert!(!of(whole, whole).is_cut);
+        assert!(!of(cut, "{\"left_out\":5}\n2\n").is_none());
     }
 
     #[test]

@@ -7,7 +7,7 @@ use super::files::{self, Batch};
 use super::numbers::{count, moment};
 use super::output::{self, BOLD, styled};
 use super::{Exit, programs, text};
-use faultlab_core::engine::trace::Trace;
+use faultlab_core::sim::End;
 use faultlab_report::timeline::Interval;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
 use same_faults::Figures;
@@ -161,18 +161,25 @@ fn tell(table: &mut toml::Table, changes: &[String]) {
 
 /// The verdicts, and where the runs part.
 fn told(arguments: &Arguments, right: &Path, one: &RunReport, other: &RunReport) -> String {
-    let parts = match (&one.trace, &other.trace) {
-        (Some(one), Some(other)) if !arguments.same_faults => parts(one, other) + "\n",
-        _ => String::new(),
-    };
+    let parts = if arguments.same_faults { String::new() } else { parts(one, other) + "\n" };
     format!("A {}B {}{parts}", text::line(&arguments.left, one), text::line(right, other))
 }
 
-fn parts(one: &Trace, other: &Trace) -> String {
-    let common = one.records.iter().zip(&other.records).take_while(|(one, other)| one == other).count();
-    let first = [one, other].iter().filter_map(|trace| trace.records.get(common)).map(|record| record.time).min();
-    match first {
-        Some(time) => format!("They part at {}, after {} in common", moment(time), count(common as u64, "record")),
+fn parts(one: &RunReport, other: &RunReport) -> String {
+    let traces = [one, other].map(|report| report.trace.as_ref().expect("a trace was kept"));
+    let common = traces[0].records.iter().zip(&traces[1].records).take_while(|(one, other)| one == other).count();
+    let records = count(common as u64, "record");
+    let is_cut = traces.iter().any(|trace| trace.records.len() == common && trace.left_out > 0);
+    let first = traces.iter().filter_map(|trace| trace.records.get(common)).map(|record| record.time).min();
+    match first.filter(|_| !is_cut) {
+        Some(time) => format!("They part at {}, after {records} in common", moment(time)),
+        // A digest covers the whole run.
+        None if is_cut && one.digest != other.digest => {
+            format!("They part after the {records} that a trace keeps; raise `trace` in [limits] to see where")
+        }
+        None if is_cut || one.end == End::EventLimit || other.end == End::EventLimit => {
+            format!("The first {records} agree. A limit was reached, so the rest is unknown")
+        }
         None => "They are the same, record by record".into(),
     }
 }

@@ -85,14 +85,16 @@ impl Figures {
         let successes =
             later.clone().filter(|record| matches!(record.what, RecordKind::Return { outcome: Outcome::Ok, .. }));
         let last_answer = later.filter(|record| matches!(record.what, RecordKind::Return { .. })).last();
-        let times: Vec<Time> =
-            fault.into_iter().chain(successes.chain(last_answer).map(|record| record.time)).collect();
+        // Clients that still wait have had no success until the end.
+        let end = if report.stats.open() > 0 { fault.and(Some(report.ended)) } else { last_answer.map(|it| it.time) };
+        let times: Vec<Time> = fault.into_iter().chain(successes.map(|record| record.time)).chain(end).collect();
+        let is_whole = report.trace.as_ref().is_some_and(|trace| trace.left_out == 0);
         Self {
             has_passed: report.verdict == Verdict::Pass,
             doubt: text::doubt(report).map(|reason| (report.seed, reason)),
             latency: report.stats.latency.quantile(500),
             failover: elected.zip(fault).map(|(elected, fault)| elected.since(fault)),
-            outage: times.windows(2).map(|pair| pair[1].since(pair[0])).max(),
+            outage: times.windows(2).map(|pair| pair[1].since(pair[0])).max().filter(|_| is_whole),
         }
     }
 }
