@@ -77,6 +77,18 @@ fn a_sweep_says_when_its_runs_complete_almost_nothing() {
     assert!(out.contains("of 4 runs completed almost no operation"), "{out}");
 }
 
+#[test]
+fn no_sweep_passes_a_file_that_misses_its_objective() {
+    let text = "title = 'T'\npattern = 'services'\nduration = '2s'\nconfig.services.shop.errors = '20%'\n\
+        expect.success_rate = '>= 99%'";
+    let place = Place::with(&[("s.toml", text)]);
+    let out = place.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "written"]).exits(code::VIOLATED).out;
+    assert!(out.contains("expected success_rate >= 99%") && out.contains("--seed") && !out.contains("Shrink"), "{out}");
+    // None of these seeds runs the file as written.
+    let out = place.run(&["sweep", "s.toml", "--seeds", "10", "--fresh"]).exits(code::UNKNOWN).out;
+    assert!(out.contains("`faultlab run` fails on success_rate"), "{out}");
+}
+
 fn journal(place: &Place) -> String {
     place.read(&format!("{SWEEP}/sweep.jsonl"))
 }

@@ -106,7 +106,7 @@ impl Swept {
 
 /// Draws a plan for each seed and runs it. The seed and the class of the source play no part.
 ///
-/// A sweep checks properties only, because bounds in `[expect]` apply to the unchanged file.
+/// Bounds in `[expect]` apply only to the seeds that run the file as written.
 ///
 /// # Errors
 /// If the earlier sweep is not the beginning of this one, the limits forbid the scenario, or the token is cancelled.

@@ -1,6 +1,7 @@
 //! A verdict says no more than the run has shown: about the settings that it blames, and the guarantees that hold.
 
 mod cases;
+mod numbers;
 
 use crate::common;
 use faultlab::check::Untested;

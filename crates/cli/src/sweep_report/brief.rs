@@ -68,11 +68,12 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
             if shown.explanation.cards.is_empty() { shown.folder.to_path_buf() } else { shown.folder.join(CARDS) };
         out.push_str(&fact("Details", &details.display().to_string()));
     }
-    let first = by_weight(tally).first().and_then(|(_, property)| property.fewest_events.as_ref());
-    if let Some(example) = first {
+    if let Some((_, Property { fewest_events: Some(example), is_bound, .. })) = by_weight(tally).first() {
         let plan = plan_options(example, &shown.subject.order);
         out.push_str(&fact("Replay", &command("run", shown.file, &plan)));
-        out.push_str(&fact("Shrink", &command("shrink", shown.file, &plan)));
+        if !is_bound {
+            out.push_str(&fact("Shrink", &command("shrink", shown.file, &plan)));
+        }
     }
     let _ = writeln!(out, "\n{}{}", verdict(shown.verdict()), reason(shown));
     out
@@ -92,7 +93,14 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
     let shows = broken.iter().take(EXAMPLES).filter(|(_, property)| property.fewest_events.is_some()).count();
     let mut named = Vec::new();
     for (name, property) in &broken[..shows] {
-        let text = format!("{name}: {}, {}", count(property.broken, "seed"), share(property.broken, seeds));
+        let text = match property.is_bound {
+            true => format!(
+                "{name}: {} of {} with the file as written",
+                property.broken,
+                count(written(shown.tally), "seed")
+            ),
+            false => format!("{name}: {}, {}", count(property.broken, "seed"), share(property.broken, seeds)),
+        };
         let _ = writeln!(out, "{} {}", styled(BAD, "✗"), wrapped(&text, "  "));
         if let Some(example) = &property.fewest_events {
             let options = plan_options(example, &shown.subject.order);
@@ -144,10 +152,15 @@ fn unknown(out: &mut String, shown: &Shown<'_>) {
     }
 }
 
+/// How many seeds ran the file as written.
+fn written(tally: &Tally) -> u64 {
+    tally.classes().get(&Class::Written).map_or(0, |verdicts| verdicts.seeds)
+}
+
 /// Drawn plans are not held to recovery in time, so the other numbers say less about it than they seem to.
 fn recovery(out: &mut String, Shown { tally, subject, .. }: &Shown<'_>) {
     let seeds = tally.verdicts().seeds;
-    let written = tally.classes().get(&Class::Written).map_or(0, |verdicts| verdicts.seeds);
+    let written = written(tally);
     let Some(pattern) = catalogue::named(&subject.pattern).filter(|_| written < seeds) else { return };
     for claim in pattern.claims().iter().filter(|claim| claim.kind == Kind::Settles) {
         let text = format!(
@@ -197,13 +210,18 @@ fn reason(shown: &Shown<'_>) -> String {
     let stopped = if shown.complete { String::new() } else { format!("; interrupted: {next}") };
     match shown.verdict() {
         Verdict::Pass => format!(": {}", count(seeds, "seed")),
-        Verdict::Fail => format!(": {} of {} violated a property{stopped}", thousands(failed), count(seeds, "seed")),
+        Verdict::Fail => {
+            let has_missed = shown.tally.properties().values().any(|property| property.is_bound);
+            let what = if has_missed { "a property or a bound" } else { "a property" };
+            format!(": {} of {} violated {what}{stopped}", thousands(failed), count(seeds, "seed"))
+        }
         Verdict::Unknown if unknown > 0 => {
             format!(": {} of {} could not be judged{stopped}", thousands(unknown), count(seeds, "seed"))
         }
         Verdict::Unknown if !shown.complete => {
             format!(": interrupted after {} of {}; {next}", thousands(seeds), count(wanted, "seed"))
         }
+        Verdict::Unknown if shown.gap().is_some() => ": these runs prove too little".into(),
         Verdict::Unknown => ": what must happen never happened".into(),
     }
 }

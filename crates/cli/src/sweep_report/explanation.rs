@@ -1,11 +1,12 @@
 //! What a report says beyond the journal. It takes the scenario, whose plans are drawn again.
 
 use crate::text;
+use faultlab_check::{Kind, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_programs::Scenario;
-use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, WeakSetting, troubles};
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, Status, WeakSetting};
 use faultlab_search::explore::mix::Mix;
-use faultlab_search::explore::tally::{Example, Tally};
+use faultlab_search::explore::tally::{Example, NO_FAULT, Tally};
 use faultlab_search::explore::varied;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -26,7 +27,9 @@ pub(crate) struct Explanation {
     /// Whether its nodes are programs in simulated time, which can have the faults of processes.
     pub(super) has_processes: bool,
     /// Why a sweep of programs has met other faults than its file suggests.
-    pub(super) warnings: Vec<&'static str>,
+    pub(super) warning: Option<&'static str>,
+    /// Why the sweep is no pass even if its tally is one.
+    pub(super) gap: Option<String>,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -47,6 +50,8 @@ pub(super) struct OtherCause {
     pub(super) seeds: usize,
     pub(super) tried: usize,
 }
+
+const IGNORED_TOLERATES: &str = "`tolerates` in [config] has no effect beside a [nemesis], whose own kinds are drawn";
 
 /// Each seed takes several replays, so no more are examined once their runs have this many events.
 const MOST_EVENTS: u64 = 300_000;
@@ -74,7 +79,8 @@ impl Explanation {
         varied.iter_mut().for_each(|all| all.retain(|it| !matches!(&**it, "config.guided" | "config.crash_points")));
         let programs = Scenario::of(scenario);
         Self {
-            warnings: programs.map(|programs| warnings(programs, mix, tally)).unwrap_or_default(),
+            warning: programs.is_some_and(Scenario::ignores_tolerates).then_some(IGNORED_TOLERATES),
+            gap: gap(scenario, mix, tally),
             cards: cards(file, scenario, orders, tally),
             varied,
             doubts: doubts(scenario, orders, tally),
@@ -125,6 +131,7 @@ fn cards(file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally)
             disk,
         })
     };
+    properties.retain(|(_, property)| !property.is_bound);
     properties.into_iter().filter_map(|(name, property)| card(name, property.fewest_events.as_ref()?)).collect()
 }
 
@@ -173,15 +180,24 @@ fn doubts(scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> BTreeMap
     doubts
 }
 
-fn warnings(programs: &Scenario, mix: Mix, tally: &Tally) -> Vec<&'static str> {
-    let mut warnings = Vec::new();
-    if programs.ignores_tolerates() {
-        warnings.push("`tolerates` in [config] has no effect beside a [nemesis], whose own kinds are drawn");
+fn gap(scenario: &dyn AnyScenario, mix: Mix, tally: &Tally) -> Option<String> {
+    if tally.verdict() != Verdict::Pass {
+        return None;
     }
-    let is_random = mix.classes().any(|(class, _)| !matches!(class, Class::Written | Class::Calm));
-    let has_met_none = troubles::kinds().chain(troubles::fault_keys()).all(|kind| !tally.has_injected(kind));
-    if (is_random || programs.is_guided()) && has_met_none && tally.verdicts().failed == 0 {
-        warnings.push("no fault had an effect in any seed; check `tolerates` in [config], or run more seeds");
+    // The plans of a guided sweep have faults although their class is `written`.
+    if Scenario::of(scenario).is_some_and(Scenario::is_guided) && !tally.has_injected_any() {
+        return Some(NO_FAULT.into());
     }
-    warnings
+    // Some bounds apply only to the file's own seed, and in a short sweep chance may leave out the class that judges the others.
+    let is_judged = tally.classes().contains_key(&Class::Written) && !scenario.document().0.contains_key("expect");
+    if is_judged || mix.classes().all(|(class, _)| class != Class::Written) {
+        return None;
+    }
+    let own = scenario.run(&RunOptions::default());
+    let bounds = own.expectations.iter().filter(|bound| bound.status == Status::Unmet).map(|bound| bound.name.as_str());
+    let broken = own.properties.iter().filter(|it| it.status == Status::Unmet && it.judged.claim.kind == Kind::Settles);
+    let name = bounds
+        .chain(broken.map(|it| it.judged.claim.name))
+        .find(|name| scenario.violates().iter().all(|it| it != name))?;
+    Some(format!("no seed failed, but `faultlab run` fails on {name}"))
 }

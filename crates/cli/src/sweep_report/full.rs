@@ -19,6 +19,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     classes(&mut out, tally);
     properties(&mut out, tally);
     let doubts = shown.explanation.doubts.iter().map(|(name, why)| format!("{name} is unknown: {why}"));
+    let doubts = doubts.chain(shown.gap());
     let doubts = doubts.chain(shown.unpromised()).chain(never_tested_in_words(tally, &shown.subject.pattern));
     let profile = Some(&shown.explanation.profile).filter(|text| !text.is_empty());
     let doubts = doubts.chain(profile.map(|text| format!("Profile: {text}")));
@@ -182,8 +183,8 @@ fn distributions(out: &mut String, tally: &Tally) {
 
 /// The commands with which to go on from here.
 fn go_on(out: &mut String, shown: &Shown<'_>) {
-    let examples = shown.tally.properties().values().filter_map(|property| property.fewest_events.as_ref());
-    for (place, example) in examples.enumerate() {
+    let examples = shown.tally.properties().values().filter_map(|it| Some((it.fewest_events.as_ref()?, it.is_bound)));
+    for (place, (example, is_bound)) in examples.enumerate() {
         let plan = plan_options(example, &shown.subject.order);
         let _ = writeln!(
             out,
@@ -191,6 +192,8 @@ fn go_on(out: &mut String, shown: &Shown<'_>) {
             if place == 0 { format!("\n{}", styled(BOLD, "Next commands")) } else { String::new() }
         );
         let _ = writeln!(out, "  {}", command("run", shown.file, &plan));
-        let _ = writeln!(out, "  {}", command("shrink", shown.file, &plan));
+        if !is_bound {
+            let _ = writeln!(out, "  {}", command("shrink", shown.file, &plan));
+        }
     }
 }

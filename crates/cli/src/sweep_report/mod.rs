@@ -55,6 +55,9 @@ struct Json<'a> {
     /// Why properties were unknown.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     doubts: &'a BTreeMap<String, String>,
+    /// Why the runs prove too little for a pass.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gap: Option<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<&'a Warning>,
     /// The guarantees that no seed has tested.
@@ -78,6 +81,7 @@ impl Shown<'_> {
             varied: self.explanation.varied.as_deref(),
             weak_settings,
             doubts: &self.explanation.doubts,
+            gap: self.gap(),
             warnings: self.tally.warnings(),
             untested: text::never_tested(self.tally, &self.subject.pattern),
             unpromised: text::Unpromised::all(self.explanation.unpromised.clone()),
@@ -105,13 +109,14 @@ impl Shown<'_> {
         for name in text::never_happened(self.tally, self.subject.seeds) {
             lines.push(format!("{name}: it never happened, so these runs prove little"));
         }
+        lines.extend(self.gap());
         lines
     }
 
     /// The warnings of its runs. A rare one may weaken the verdict most, so none is left out.
     fn warnings(&self) -> Vec<String> {
         let tell = |warning: &Warning| format!("in {}: {}", count(warning.seeds, "seed"), warning.text);
-        let of_sweep = self.explanation.warnings.iter().map(ToString::to_string);
+        let of_sweep = self.explanation.warning.iter().map(ToString::to_string);
         of_sweep.chain(self.tally.warnings().into_iter().map(tell)).collect()
     }
 
@@ -148,10 +153,15 @@ impl Shown<'_> {
             .then(|| format!("{} of {} completed almost no operation", thousands(idle), count(seeds, "run")))
     }
 
-    /// The verdict of the whole sweep: unknown if nothing failed but some seeds were not run.
+    /// Why the runs prove too little for a pass. Beside a failure that does not matter.
+    fn gap(&self) -> Option<String> {
+        self.tally.gap().or_else(|| self.explanation.gap.clone()).filter(|_| self.tally.verdicts().failed == 0)
+    }
+
+    /// The verdict of the whole sweep: unknown if nothing failed but some seeds were not run, or the runs prove too little.
     pub(super) fn verdict(&self) -> Verdict {
         match self.tally.verdict() {
-            Verdict::Pass if !self.complete => Verdict::Unknown,
+            Verdict::Pass if !self.complete || self.explanation.gap.is_some() => Verdict::Unknown,
             verdict => verdict,
         }
     }

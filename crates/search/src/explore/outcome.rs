@@ -1,15 +1,17 @@
 //! What a sweep keeps of one seed: a line of its journal.
 //!
 //! A sweep asks other questions than a run. A drawn plan is harsher than the file, so what the file expects of itself
-//! (bounds, and how soon the service settles) says nothing about it: only the pattern's properties count. `progress-after-faults`
+//! (bounds, and how soon the service settles) says nothing about it: only the pattern's properties count. The rest
 //! counts where the file stands as it is written. `ignores` is honoured; what the file `violates` counts like
 //! everything else, because a sweep counts, and does not demonstrate. A *sometimes* property that did not happen under one
 //! seed is no failure of that seed, but one that never happens in a whole sweep leaves its verdict unknown.
 
-use faultlab_check::{Judged, Kind, PropertyStatus, Verdict};
+use faultlab_check::{Judged, Kind, NO_PANIC, PropertyStatus, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
-use faultlab_scenario::{AnyScenario, Awaited, Class, Cutoff, Orders, RunOptions, RunReport, Status};
+use faultlab_scenario::{
+    AnyScenario, Awaited, Class, Cutoff, Expectation, Limit, Orders, RunOptions, RunReport, Status,
+};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -28,7 +30,8 @@ pub struct Outcome {
     pub seed: u64,
     /// The class of its plan.
     pub class: Class,
-    /// Whether a property broke; unknown if the run was stopped, or a search reached its limits, before everything was judged.
+    /// Whether a property broke or an objective was missed; unknown if the run was stopped, or a search reached
+    /// its limits, before everything was judged.
     pub verdict: Verdict,
     /// The property that broke first: the earliest, and of several at once the first in the pattern's own order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -36,7 +39,13 @@ pub struct Outcome {
     /// The others that broke.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub others: Vec<String>,
-    /// Those that could not be decided.
+    /// The objectives in `[expect]` that it missed, if it ran the file as written.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missed: Vec<Broken>,
+    /// Whether it put no property to the test but `no-panic`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_vacuous: bool,
+    /// The properties that could not be decided.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown: Vec<String>,
     /// The *sometimes* properties, and whether each happened.
@@ -99,7 +108,18 @@ impl Outcome {
         let unknown: Vec<String> = unknown.map(|judged| judged.claim.name.to_owned()).collect();
         let sometimes = judged().filter(|judged| judged.claim.kind == Kind::Sometimes);
         let happened = |judged: &Judged| matches!(judged.standing, PropertyStatus::Happened(_) | PropertyStatus::Held);
-        let verdict = match (broken.is_empty(), unknown.is_empty() && report.end == End::Finished) {
+        let is_missed =
+            |bound: &&Expectation| class == Class::Written && bound.status == Status::Unmet && is_objective(bound);
+        let miss = |Expectation { name, bound, actual, .. }: &Expectation| Broken {
+            property: name.clone(),
+            at_ns: report.ended.as_nanos(),
+            seen: format!("expected {name} {bound}, found {actual}"),
+        };
+        let missed: Vec<Broken> = report.expectations.iter().filter(is_missed).map(miss).collect();
+        let is_tested = |name| name != NO_PANIC.name && report.why_untested(name).is_none();
+        let has_bounds = class == Class::Written && !report.expectations.is_empty();
+        let verdict = match (broken.is_empty() && missed.is_empty(), unknown.is_empty() && report.end == End::Finished)
+        {
             (false, _) => Verdict::Fail,
             (true, false) => Verdict::Unknown,
             (true, true) => Verdict::Pass,
@@ -119,6 +139,8 @@ impl Outcome {
             verdict,
             first: broken.next(),
             others: broken.map(|broken| broken.property).collect(),
+            missed,
+            is_vacuous: !has_bounds && !judged().filter(counts).any(|judged| is_tested(judged.claim.name)),
             unknown,
             sometimes: sometimes.map(|judged| (judged.claim.name.to_owned(), happened(judged))).collect(),
             events: stats.events,
@@ -162,6 +184,8 @@ impl Outcome {
             verdict: Verdict::Unknown,
             first: None,
             others: Vec::new(),
+            missed: Vec::new(),
+            is_vacuous: false,
             unknown: Vec::new(),
             sometimes: BTreeMap::new(),
             events: 0,
@@ -187,6 +211,17 @@ impl Outcome {
     /// The properties that broke, the first one first.
     pub fn broken(&self) -> impl Iterator<Item = &str> {
         self.first.iter().map(|first| first.property.as_str()).chain(self.others.iter().map(String::as_str))
+    }
+}
+
+/// Whether a bound says how bad a run may get. One that the best run would miss, such as `elections = 2` or `latency_p99 = "> 1s"`,
+/// describes what the file's own seed shows.
+fn is_objective(Expectation { name, bound, .. }: &Expectation) -> bool {
+    match bound.limit {
+        Limit::Share(_) if name.ends_with("success_rate") || name == "availability" => bound.allows(1_000_000),
+        Limit::Share(_) => true,
+        _ if name == "operations_ok" => bound.allows(u64::MAX),
+        Limit::Count(_) | Limit::Time(_) => bound.allows(0),
     }
 }
 

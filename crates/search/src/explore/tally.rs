@@ -4,7 +4,7 @@
 //! was interrupted, or from several parts put together makes no difference: the summary is the same to the byte.
 
 use super::journal::Header;
-use super::outcome::{Outcome, UNTESTED, WARNING};
+use super::outcome::{Broken, Outcome, UNTESTED, WARNING};
 use super::statistics::wilson;
 pub use super::warnings::Warning;
 use super::warnings::Warnings;
@@ -25,6 +25,7 @@ pub struct Tally {
     measures: BTreeMap<String, Measured>,
     events: u128,
     idle: u64,
+    vacuous: u64,
     warnings: Warnings,
     /// Under how many seeds each property was not tested.
     untested: BTreeMap<String, u64>,
@@ -37,6 +38,11 @@ pub struct Tally {
 
 /// How many failing seeds of each property are kept.
 const SAMPLES: usize = 8;
+
+/// The [gap](Tally::gap) of a sweep whose faults all missed.
+#[doc(hidden)]
+pub const NO_FAULT: &str =
+    "no fault had an effect in any seed; run more seeds, or for real programs check `tolerates` in [config]";
 
 /// How one measure is spread over seeds.
 #[derive(Clone, Debug, Default)]
@@ -74,6 +80,9 @@ pub struct Verdicts {
 /// How often one property broke.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Property {
+    /// Whether it is a bound of `[expect]`, which only the seeds that run the file as written can miss.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_bound: bool,
     /// Under how many seeds.
     pub broken: u64,
     /// Under how many of them it was the first to break.
@@ -136,6 +145,7 @@ impl Tally {
         }
         self.events += u128::from(outcome.events);
         self.idle += u64::from(outcome.is_idle());
+        self.vacuous += u64::from(outcome.is_vacuous);
         self.measure(outcome);
         self.warnings.add(outcome);
         for name in outcome.counters.keys().filter_map(|name| name.strip_prefix(UNTESTED)) {
@@ -159,7 +169,7 @@ impl Tally {
     }
 
     fn add_properties(&mut self, outcome: &Outcome) {
-        for name in outcome.broken() {
+        for name in outcome.broken().chain(outcome.missed.iter().map(|bound| bound.property.as_str())) {
             let property = entry(&mut self.properties, name);
             property.broken += 1;
             *property.by_class.entry(outcome.class).or_default() += 1;
@@ -168,7 +178,15 @@ impl Tally {
             entry(&mut self.properties, name).unknown += 1;
             self.first_unknown.entry(name.clone()).or_insert((outcome.seed, outcome.class));
         }
-        let Some(first) = &outcome.first else { return };
+        for bound in &outcome.missed {
+            entry(&mut self.properties, &bound.property).is_bound = true;
+        }
+        if let Some(first) = outcome.first.as_ref().or(outcome.missed.first()) {
+            self.add_example(outcome, first);
+        }
+    }
+
+    fn add_example(&mut self, outcome: &Outcome, first: &Broken) {
         let property = entry(&mut self.properties, &first.property);
         property.broken_first += 1;
         let example = || Example {
@@ -258,6 +276,11 @@ impl Tally {
         self.troubles.contains_key(kind)
     }
 
+    /// Whether any fault had an effect under some seed.
+    pub fn has_injected_any(&self) -> bool {
+        !self.troubles.is_empty()
+    }
+
     fn missing(&self, drawn: bool) -> impl Iterator<Item = &'static str> {
         troubles::kinds().filter(move |kind| troubles::is_drawn(kind) == drawn && !self.has_injected(kind))
     }
@@ -287,13 +310,26 @@ impl Tally {
         self.our_fault.as_ref()
     }
 
+    /// Why these runs prove too little for a pass, even if each of them has passed.
+    pub fn gap(&self) -> Option<String> {
+        let seeds = self.verdicts().seeds;
+        let has_drawn_faults = self.classes.keys().any(|class| *class > Class::Calm);
+        if seeds > 0 && self.vacuous == seeds {
+            Some("no seed tested any guarantee; `faultlab run` says why".into())
+        } else if has_drawn_faults && !self.has_injected_any() {
+            Some(NO_FAULT.into())
+        } else {
+            None
+        }
+    }
+
     /// The verdict of the whole: a failure is one even if something else is unknown. If what must happen sometimes never
-    /// happened, what was seen proves too little for a pass.
+    /// happened, or there is a [gap](Self::gap), what was seen proves too little for a pass.
     pub fn verdict(&self) -> Verdict {
         match self.verdicts() {
             Verdicts { failed: 1.., .. } => Verdict::Fail,
             Verdicts { unknown: 1.., .. } => Verdict::Unknown,
-            _ if self.never_happened().next().is_some() => Verdict::Unknown,
+            _ if self.never_happened().next().is_some() || self.gap().is_some() => Verdict::Unknown,
             _ => Verdict::Pass,
         }
     }

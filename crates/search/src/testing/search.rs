@@ -321,7 +321,8 @@ impl Seen<'_> {
             self.failed = Some(outcome);
             return ControlFlow::Break(());
         }
-        if outcome.verdict == Verdict::Unknown {
+        // A test does not judge bounds, so a missed one must not hide a property that is unknown.
+        if outcome.verdict == Verdict::Unknown || outcome.first.is_none() && !outcome.unknown.is_empty() {
             self.unknown.get_or_insert(outcome);
         }
         if self.enough.is_some_and(|enough| self.end >= enough) && self.events >= EVENTS {
