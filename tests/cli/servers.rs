@@ -173,7 +173,7 @@ fn settings_without_effect_get_a_warning() {
     says(&warned, "no program opened the file `setting` of [config.files]");
     says(&warned, "`keys` in [workload] has no effect");
     let alone = "sweep @redis.toml# --seeds 4 --quiet --set fault=[] --set config.tolerates=[\"partition\"]";
-    says(&on_examples(&place, alone).exits(PASSED), "no fault had an effect in any seed");
+    says(&on_examples(&place, alone).exits(crate::support::code::UNKNOWN), "no fault had an effect in any seed");
     let overruled = format!("{alone} --fresh --set nemesis={{kinds=[\"pause\"],keep_majority=false}}");
     says(&on_examples(&place, &overruled), "`tolerates` in [config] has no effect beside a [nemesis]");
 }

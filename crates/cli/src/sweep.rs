@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 /// Run thousands of seeds, and report which properties break, how often, and the smallest example
 ///
 /// Each seed generates a plan from the scenario: settings, network and faults. The seed and the mix determine the class of the plan.
-/// A sweep checks properties only, because bounds in `[expect]` apply to the unchanged file. The results do not depend on the number of
+/// Bounds in `[expect]` apply only to the seeds that run the file as written. The results do not depend on the number of
 /// jobs. To continue an interrupted sweep, run the same command again. To extend a complete one, increase `--seeds`. A sweep of real programs
 /// always starts again, since they may have changed. If an event that must happen at least once happens under no seed, the verdict is unknown.
 #[derive(Clone, clap::Args)]
@@ -280,7 +280,7 @@ fn finish(
     let tally = &swept.tally;
     let complete = !swept.was_interrupted;
     let explain = || Explanation::of(&arguments.file, scenario, (mix, arguments.order), subject.from, tally);
-    let explanation = if complete { explain() } else { Explanation::default() };
+    let explanation = if complete { explain().with_seeds(scenario, header.seeds) } else { Explanation::default() };
     let folder = folder(arguments, scenario);
     let shown = Shown {
         file: &arguments.file,

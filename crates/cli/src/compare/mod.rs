@@ -3,7 +3,7 @@
 mod same_faults;
 
 use super::explorer::{self, Ready};
-use super::files::{self, Batch};
+use super::files::{self, Place};
 use super::numbers::{count, moment};
 use super::output::{self, BOLD, styled};
 use super::{Exit, programs, text};
@@ -11,7 +11,6 @@ use faultlab_core::sim::End;
 use faultlab_report::timeline::Interval;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
 use same_faults::Figures;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 /// Show two runs side by side, such as a naive and a correct version, two seeds or two settings
@@ -84,9 +83,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let name = |path: &Path| files::results_of(path).display().to_string().replace("/variants/", "-");
     let folder = arguments.out.join("compare").join(format!("{}--{}", name(&arguments.left), name(right)));
     files::keep_inputs(&folder.join("report.html"), &[arguments.left.as_path(), right])?;
-    let mut batch = Batch::new(&folder)?;
-    batch.add("report.html", |file| file.write_all(page.as_bytes()))?;
-    batch.finish()?;
+    files::write_at(&folder.join("report.html"), Place::Results, page)?;
     output::result(&told(arguments, right, &one.report, &other.report))?;
     if arguments.same_faults {
         let figures = [&one, &other].map(|side| side.figures(arguments.seeds.unwrap_or(1)));

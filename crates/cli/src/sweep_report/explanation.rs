@@ -90,6 +90,13 @@ impl Explanation {
         }
     }
 
+    /// The same for a sweep whose parts have so many seeds together. It is no pass if they leave crash points out.
+    pub(crate) fn with_seeds(mut self, scenario: &dyn AnyScenario, seeds: u64) -> Self {
+        let all = Scenario::of(scenario).and_then(Scenario::runs_of_crash_points).filter(|all| seeds < *all);
+        self.gap = all.map(|all| format!("only {seeds} of the {all} runs of --crash-points were made")).or(self.gap);
+        self
+    }
+
     /// The card of a property that broke first under some seed.
     pub(super) fn card(&self, property: &str) -> Option<&Card> {
         self.cards.iter().find(|card| card.property == property)

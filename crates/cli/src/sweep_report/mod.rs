@@ -21,7 +21,6 @@ use faultlab_search::explore::statistics::wilson;
 use faultlab_search::explore::tally::{Measured, Subject, Summary, Tally, Verdicts, Warning};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::io::Write as _;
 use std::path::Path;
 
 /// What is shown.
@@ -189,11 +188,11 @@ pub(super) fn forget(folder: &Path) -> super::Result<()> {
 pub(super) fn add(batch: &mut Batch, shown: &Shown<'_>, png: bool) -> super::Result<()> {
     let subject = shown.subject;
     let summary = crate::json::pretty(&shown.summary());
-    batch.add("summary.json", |file| file.write_all(summary.as_bytes()))?;
+    batch.put("summary.json", &summary)?;
     NAMES.iter().for_each(|name| batch.without(name));
     if !shown.explanation.cards.is_empty() {
         let cards: Vec<&str> = shown.explanation.cards.iter().map(|card| card.text.as_str()).collect();
-        batch.add(CARDS, |file| file.write_all(cards.join("\n").as_bytes()))?;
+        batch.put(CARDS, cards.join("\n"))?;
     }
     if png {
         warn_of_letters(&subject.title);
@@ -202,7 +201,7 @@ pub(super) fn add(batch: &mut Batch, shown: &Shown<'_>, png: bool) -> super::Res
     for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {
         let draw = || Ok([charts::draw_rates(&rates, format)?, charts::draw_spreads(&spreads, format)?]);
         for Chart { name, bytes } in draw().map_err(undrawable)? {
-            batch.add(&format!("charts/{name}.{}", format.extension()), |file| file.write_all(&bytes))?;
+            batch.put(&format!("charts/{name}.{}", format.extension()), &bytes)?;
         }
     }
     Ok(())

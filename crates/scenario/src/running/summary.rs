@@ -311,7 +311,7 @@ impl From<&RunReport> for Summary {
                 per_kilosecond: kilosecond(stats.ok),
                 latency_p50_ns: nanos(stats.latency.quantile(500)),
                 latency_p99_ns: nanos(stats.latency.quantile(990)),
-                latency_max_ns: nanos(stats.latency.max()),
+                latency_max_ns: nanos(stats.longest_wait().filter(|_| stats.ok > 0)),
                 availability_ppm: report.availability().map(Share::as_ppm),
                 remarks: stats.remarks().iter().map(|remark| (remark.about, remark.counts.clone())).collect(),
             },

@@ -141,7 +141,10 @@ fn findings(swept: &Swept, asked_seeds: u64) -> String {
     if let Some(fault) = tally.our_fault() {
         let _ = writeln!(out, "? an error in faultlab stopped seed {}: {}", fault.seed, fault.said);
     }
-    out + "A sweep checks properties only. Bounds in [expect] apply to `run`.\n"
+    if let Some(gap) = tally.gap() {
+        let _ = writeln!(out, "? {gap}");
+    }
+    out + "Bounds in [expect] apply only to the seeds that run the file as written.\n"
 }
 
 pub(super) fn shrink(call: &Call) -> Result<Answer> {

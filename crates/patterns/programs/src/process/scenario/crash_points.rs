@@ -6,7 +6,7 @@
 use super::Scenario;
 use super::file::{self, File};
 use faultlab_core::engine::Time;
-use faultlab_scenario::AnyScenario;
+use faultlab_scenario::{AnyScenario, RunOptions};
 use tether::DiskRequest;
 use toml::{Value, toml};
 
@@ -53,6 +53,15 @@ impl Scenario {
     #[doc(hidden)]
     pub fn healthy(&self) -> Self {
         Self::new(healthy(&self.file), Some(self.seed())).expect("the file was read before")
+    }
+
+    /// How many runs try all points, if `crash_points` is set. It makes the healthy run to find out.
+    #[doc(hidden)]
+    pub fn runs_of_crash_points(&self) -> Option<u64> {
+        let healthy = self.file.config.crash_points.then(|| self.healthy())?;
+        healthy.run(&RunOptions::default());
+        let (points, ways) = healthy.crash_points();
+        Some(points * ways)
     }
 
     /// For a healthy run that is over: how many points it has, and how many runs try each of them.
