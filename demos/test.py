@@ -28,7 +28,7 @@ FAULTLAB = os.path.abspath(shutil.which(os.environ.get("FAULTLAB", "faultlab")) 
 # A command in a `console` block, and the lines that it prints.
 EXAMPLE = re.compile(r"^\$ (.+)\n((?:(?!\$ |```).*\n)*)", re.MULTILINE)
 # The parts of a sweep's report that a README shows, each with its continuation lines.
-SHOWN = re.compile(r"^(?:[✓✗?] |Warning|PASS|FAIL|UNKNOWN).*\n(?: +.*\n)*", re.MULTILINE)
+SHOWN = re.compile(r"^(?:[✓✗?] |PASS|FAIL|UNKNOWN).*\n(?: +.*\n)*", re.MULTILINE)
 # Exit statuses of faultlab.
 PASSED = 0
 VIOLATED = 1

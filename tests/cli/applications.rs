@@ -808,7 +808,7 @@ fn the_shop_passes_and_a_sweep_finds_its_double_charge() {
     let mut build = std::process::Command::new("go");
     assert!(build.args(["build", "-o"]).arg(place.path("shop")).current_dir(source).status().unwrap().success());
     let ran = place.run(&["run", "shop.toml#", "--verify", "--no-page"]).exits(PASSED);
-    assert!(!ran.out.contains("Warning"), "{}", ran.out);
+    assert!(!ran.out.contains("Note"), "{}", ran.out);
     // The tracer then answers `epoll` in another way.
     let again = place.command(&["run", "shop.toml#", "--no-page", "--out", "again"]);
     let mut old_kernel = std::process::Command::new(&*PYTHON);

@@ -123,5 +123,5 @@ fn a_scenario_that_differs_gets_a_warning() {
     let place = Place::new();
     place.write("traces.json", zipkin(&spans));
     let said = place.run(&["import", "traces.json"]).exits(code::PASSED).err;
-    assert!(said.contains("warning: the scenario differs from the recording in rate, p50"), "{said}");
+    assert!(said.contains("note: the scenario differs from the recording in rate, p50"), "{said}");
 }

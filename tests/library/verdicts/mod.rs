@@ -73,7 +73,7 @@ fn a_wiped_broker_loses_the_events_that_it_has_not_delivered() {
     let more = "fault = [{ at = '500ms', for = '600ms', drop = { kind = 'deliver' } }, { at = '1s', for = '10ms', crash = 'broker', wipe = true }]";
     let file = load("outbox", "3s", more);
     assert_eq!(blamed(&*file, "no-event-is-lost"), ["wipe = true"]);
-    assert!(file.run(&RunOptions::default()).stats.warnings().any(|warning| warning.starts_with("broker lost")));
+    assert!(file.run(&RunOptions::default()).stats.note_texts().any(|warning| warning.starts_with("broker lost")));
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn an_outage_that_no_property_judges_gives_a_warning() {
     let bad = "config = { validate = false, keep_last_good = false }\noperation = [{ at = '1s', client = 'c1', ask = 'Publish(Malformed)' }]";
     for (pattern, more, part) in [("registry", deep, "not ready"), ("configuration", bad, "out of service")] {
         let report = load(pattern, "3s", more).run(&RunOptions::default());
-        assert!(report.stats.warnings().any(|warning| warning.contains(part)), "{pattern}");
+        assert!(report.stats.note_texts().any(|warning| warning.contains(part)), "{pattern}");
     }
 }
 
@@ -173,7 +173,7 @@ fn a_lost_disk_is_blamed_with_the_setting_that_left_it_the_only_copy() {
 fn a_rate_that_the_clients_cannot_send_gives_a_warning() {
     let warns = |clients| {
         let file = load("quorum", "1s", &format!("workload = {{ clients = {clients}, pace.rate = '400/s' }}"));
-        file.run(&RunOptions::default()).stats.warnings().any(|warning| warning.contains("raise `clients`"))
+        file.run(&RunOptions::default()).stats.note_texts().any(|warning| warning.contains("raise `clients`"))
     };
     assert!(warns(3) && !warns(30));
 }
@@ -325,7 +325,7 @@ fn a_loss_that_the_settings_allow_gives_a_warning() {
             "config.persistence = 'none'\nfault = [{{ at = '1900ms', for = '10ms', crash = 'all' }}]\n{workload}"
         );
         let report = load("failover", "2s", &more).run(&RunOptions::default());
-        report.stats.warnings().any(|warning| warning.contains("no-write-is-lost"))
+        report.stats.note_texts().any(|warning| warning.contains("no-write-is-lost"))
     };
     assert!(warns(""));
     assert!(!warns("workload.relies_on = ['no-write-is-lost']"));

@@ -28,7 +28,7 @@ impl<'r> Data<'r> {
             summary: Summary::with_purposes(report, self_checks),
             graph: report.graph().map(CallGraph::summary),
             files_read: of_files.map(|remark| &*remark.text).collect(),
-            warnings: report.stats.warnings().collect(),
+            warnings: report.stats.note_texts().collect(),
         }
     }
 

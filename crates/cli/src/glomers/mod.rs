@@ -69,7 +69,10 @@ struct Line<A: clap::Args> {
 pub(super) fn run(arguments: &Arguments) -> super::Result {
     let (level, options) = choose(arguments)?;
     if options.servers() == 1 && options.faults().any(|kind| kind == "partition") {
-        output::note("Warning: one server cannot be partitioned, so this run has no partitions");
+        return Err(Failure::input(
+            "one server cannot be partitioned",
+            "raise --node-count, or leave out `--nemesis partition`",
+        ));
     }
     let count = if arguments.print { 1 } else { arguments.test_count };
     let seeds = arguments.seed..arguments.seed.saturating_add(count).min(1 << 63);

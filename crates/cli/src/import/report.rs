@@ -130,8 +130,8 @@ fn compared(comparison: &Comparison) -> String {
             }
             _ => "Correct the scenario before you trust its answers.".to_owned(),
         };
-        let warning = format!("the scenario differs from the recording in {}. {cure}", differing.join(", "));
-        let _ = writeln!(text, "{}: {}", styled(DOUBTFUL, "warning"), wrapped(&warning, "         "));
+        let note = format!("the scenario differs from the recording in {}. {cure}", differing.join(", "));
+        let _ = writeln!(text, "{}: {}", styled(DOUBTFUL, "note"), wrapped(&note, "      "));
     }
     text
 }

@@ -23,7 +23,7 @@ pub(crate) struct Complaint {
 /// What became of a scenario file or a variant.
 #[derive(Clone)]
 pub(crate) enum Outcome {
-    /// It ran; the complaints say why it did not pass, and the warnings what weakens a pass.
+    /// It ran; the complaints say why it did not pass, and the warnings are its notes.
     Ran { title: String, pattern: String, is_unknown: bool, complaints: Vec<Complaint>, warnings: Vec<String> },
     /// It could not run.
     Mistaken(Vec<Complaint>),
@@ -104,7 +104,7 @@ pub(super) fn annotate(path: &Path, outcome: &Outcome) {
         output::workflow_command(&format!("::{level} file={file},line={line},title={about}::{}", value(message)));
     }
     for warning in outcome.warnings() {
-        output::workflow_command(&format!("::warning file={}::{}", property(&file), value(warning)));
+        output::workflow_command(&format!("::notice file={}::{}", property(&file), value(warning)));
     }
 }
 
@@ -148,7 +148,6 @@ fn failure_element(path: &Path, outcome: &Outcome) -> Option<String> {
 }
 
 fn warnings_element(outcome: &Outcome) -> Option<String> {
-    let lines: Vec<String> =
-        outcome.warnings().iter().map(|warning| format!("warning: {}", escaped(warning))).collect();
+    let lines: Vec<String> = outcome.warnings().iter().map(|warning| format!("note: {}", escaped(warning))).collect();
     (!lines.is_empty()).then(|| format!("      <system-err>{}</system-err>\n", lines.join("\n")))
 }

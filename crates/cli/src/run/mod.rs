@@ -309,7 +309,7 @@ fn warn_of_story(path: &Path, Misfit { list, index, message, help, .. }: &Misfit
     let line = files::text_of(path).and_then(|text| ci::line_of(&text, &keys)).unwrap_or(1);
     let file = files::file_of(path);
     let step = format!("{}{}", index + 1, if *list == "cured" { " with the cure" } else { "" });
-    output::note(&format!("warning: {}:{line}: the story is not told, because of its step {step}", file.display()));
+    output::note(&format!("note: {}:{line}: the story is not told, because of its step {step}", file.display()));
     output::note(&format!("  cause: {message}\n  help: {help}"));
 }
 

@@ -112,7 +112,7 @@ impl Shown<'_> {
         lines
     }
 
-    /// The warnings of its runs. A rare one may weaken the verdict most, so none is left out.
+    /// The notes of its runs.
     fn warnings(&self) -> Vec<String> {
         let tell = |warning: &Warning| format!("in {}: {}", count(warning.seeds, "seed"), warning.text);
         let of_sweep = self.explanation.warning.iter().map(ToString::to_string);
@@ -331,7 +331,7 @@ fn line(shown: &Shown<'_>) -> String {
         let _ = write!(out, "; {doubt}");
     }
     if let Some(warning) = text::first_warning(&shown.warnings()).filter(|_| shown.verdict() == Verdict::Pass) {
-        let _ = write!(out, "; warning {warning}");
+        let _ = write!(out, "; note {warning}");
     }
     out + "\n"
 }

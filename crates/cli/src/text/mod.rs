@@ -69,9 +69,9 @@ pub(super) fn quoted(text: &str) -> String {
     }
 }
 
-/// What weakens the verdict of a run.
+/// The notes of a run, which JSON calls `warnings`.
 pub(super) fn warnings(report: &RunReport) -> Vec<String> {
-    report.stats.warnings().map(String::from).collect()
+    report.stats.note_texts().map(String::from).collect()
 }
 
 /// For a result that has only one line.

@@ -29,7 +29,7 @@ pub(crate) fn line(path: &Path, report: &RunReport) -> String {
         why.push(format!("expected violation: {}", first_of(&report.violates)));
     }
     if report.verdict == Verdict::Pass {
-        why.extend(first_warning(&warnings(report)).map(|warning| format!("warning: {warning}")));
+        why.extend(first_warning(&warnings(report)).map(|warning| format!("note: {warning}")));
     }
     let why = if why.is_empty() { String::new() } else { format!("  ({})", one_line(&why.join(", "))) };
     format!("{}{}{why}\n", padded(report.verdict), one_line(&path.display().to_string()))

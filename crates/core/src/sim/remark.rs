@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-const WARNING: &str = "Warning";
-const SEPARATOR: &str = " · ";
+const NOTE: &str = "Note";
 
 /// What a property has measured, for the summary of a run. It decides nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,14 +29,13 @@ impl Remark {
         Self { is_of_file: true, ..Self::new(about, text) }
     }
 
-    /// What weakens the verdict of a run, each in a sentence. Sweeps and JSON report these too.
-    pub fn warning(sentences: &[String]) -> Self {
-        Self::new(WARNING, sentences.join(SEPARATOR))
+    /// A sentence that helps to read a run, and cannot change what its verdict means. Sweeps and JSON report these too.
+    pub fn note(text: impl Into<String>) -> Self {
+        Self::new(NOTE, text)
     }
 
-    /// Its sentences, if it is such a warning.
-    pub fn warnings(&self) -> impl Iterator<Item = &str> {
-        self.text.split(SEPARATOR).filter(|_| self.about == WARNING)
+    pub(super) fn as_note(&self) -> Option<&str> {
+        (self.about == NOTE).then_some(&self.text)
     }
 
     /// The same with these numbers.

@@ -144,9 +144,9 @@ impl Stats {
         &self.remarks
     }
 
-    /// What weakens the verdict.
-    pub fn warnings(&self) -> impl Iterator<Item = &str> {
-        self.remarks.iter().flat_map(Remark::warnings)
+    /// The texts of the [notes](Remark::note).
+    pub fn note_texts(&self) -> impl Iterator<Item = &str> {
+        self.remarks.iter().filter_map(Remark::as_note)
     }
 
     /// The same counts with what observers have measured.

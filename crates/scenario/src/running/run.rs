@@ -290,8 +290,8 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, ran: &mut Ran) {
             Some(node) => format!("{node} lost confirmed writes in a crash"),
             None => "a crash took back writes on which a node had acted".into(),
         };
-        let warning = format!("{loss}, and not every check can see what that costs.");
-        ran.stats.add_remark(Remark::warning(&[warning]));
+        let note = format!("{loss}, and not every check can see what that costs.");
+        ran.stats.add_remark(Remark::note(note));
     }
     ran.stats.attach([Attachment::new(untested)]);
 }
@@ -300,8 +300,8 @@ fn note_untested(file: &Common, settings: &dyn AnyConfigured, ran: &mut Ran) {
 fn warn_of_waiting_operations(settings: &dyn AnyConfigured, stats: &mut Stats) {
     let clients = || settings.nodes().iter().filter(|node| node.client).count() as u64;
     if stats.open() > 10 && stats.open() > 4 * clients() {
-        let warning = "operations piled up in the clients, which send one at a time. So the numbers may show their limit and not that of the servers: raise `clients` in [workload].";
-        stats.add_remark(Remark::warning(&[warning.into()]));
+        let note = "operations piled up in the clients, which send one at a time. So the numbers may show their limit and not that of the servers: raise `clients` in [workload].";
+        stats.add_remark(Remark::note(note));
     }
 }
 

@@ -129,8 +129,11 @@ impl Outcome {
         let quantile = |per_mille| stats.latency.quantile(per_mille).map(faultlab_core::engine::Span::as_nanos);
         // A real program may have been stopped by a limit in real time, and another run of the seed would not tell why.
         let stops = stats.remarks().iter().filter(|remark| remark.about == "Stopped" && verdict == Verdict::Unknown);
-        let warnings = stats.warnings().chain(stops.map(|stop| stop.text.as_str()));
-        let warnings = warnings.map(|text| (format!("{WARNING}{text}"), 1));
+        let warnings = stats.note_texts().chain(stops.map(|stop| stop.text.as_str()));
+        // What a seed has left untested says why a sweep in which all do so is unknown.
+        let gaps = sometimes.clone().filter_map(|judged| report.why_unknown(judged.claim.name));
+        let warnings =
+            warnings.chain(gaps.flat_map(|why| why.split(" · "))).map(|text| (format!("{WARNING}{text}"), 1));
         let untested = report.untested().filter(|_| verdict != Verdict::Unknown);
         let untested = untested.map(|name| (format!("{UNTESTED}{name}"), 1));
         Self {

@@ -1,4 +1,4 @@
-//! The warnings of many runs, counted by their kinds.
+//! The notes of many runs, counted by their kinds.
 
 use super::outcome::{Outcome, WARNING};
 use faultlab_core::engine::ordered::Sorting;
@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 /// So many kinds are counted.
 const MOST_KINDS: usize = 64;
 
-/// Something that weakened the verdicts of some seeds.
+/// A note that some seeds have had.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Warning {

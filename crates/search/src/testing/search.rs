@@ -58,7 +58,7 @@ impl Test {
             return Err(TestFailure::Vacuous { claim: claim.clone(), seeds: seen.end - from });
         }
         for warning in seen.warnings.commonest_first() {
-            eprintln!("warning in {} of {} seeds: {}", warning.seeds, seen.end - from, warning.text);
+            eprintln!("note in {} of {} seeds: {}", warning.seeds, seen.end - from, warning.text);
         }
         Ok(Passed { seeds: from..seen.end, events: seen.events })
     }

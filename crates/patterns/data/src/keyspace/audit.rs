@@ -123,9 +123,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
                 ));
             }
         }
-        if !warnings.is_empty() {
-            findings.remark(Remark::warning(&warnings));
-        }
+        warnings.into_iter().for_each(|text| findings.remark(Remark::note(text)));
     }
 
     /// The property that an anomaly breaks, if it is judged.

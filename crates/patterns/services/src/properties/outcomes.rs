@@ -137,9 +137,9 @@ impl Tally {
         }
         let [redelivered, consumed] = [REDELIVERED, CONSUMED].map(|counter| world.stats().note(counter.name));
         if redelivered > 2 * consumed {
-            let warning =
+            let note =
                 "most deliveries failed: the consumer refused or failed them, or exceeded the queue's `timeout`.";
-            findings.remark(Remark::warning(&[warning.into()]));
+            findings.remark(Remark::note(note));
         }
         findings.attach(Attachment::new(outcomes));
     }

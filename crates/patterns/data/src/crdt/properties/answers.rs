@@ -65,9 +65,8 @@ impl Observer {
             findings.violated(&KEPT, format!("{text}; the first is `{}` ({})", first.op, first.dot));
         }
         if !lost.is_empty() && !self.judges_loss {
-            let warning =
-                format!("acknowledged updates were lost, and without `durable`, {} is not judged.", KEPT.name);
-            findings.remark(Remark::warning(&[warning]));
+            let note = format!("acknowledged updates were lost, and without `durable`, {} is not judged.", KEPT.name);
+            findings.remark(Remark::note(note));
         }
         let mut requests =
             Vec::from_iter(self.made.values().filter(|it| all.seen().contains(it.event.dot)).map(|it| it.request));
@@ -75,9 +74,9 @@ impl Observer {
         let twice = requests.chunk_by(|one, other| one == other).filter(|same| same.len() > 1).count() as u64;
         if twice > 0 && !self.derailed {
             findings.untested(TRUE.name, "a replica forgot a request in a restart, and applied it again");
-            findings.remark(Remark::warning(&[format!(
+            findings.remark(Remark::note(format!(
                 "updates that took effect twice, because a replica forgot their requests in a restart: {twice}. With `durable = true` it remembers them."
-            )]));
+            )));
         }
         if !self.derailed {
             findings.remark(Remark::new("Updates", text).with_counts(counts));

@@ -131,9 +131,9 @@ impl Observer {
             findings.violated(&SEEN, format!("{text}, such as `put {key}={value}` of c{}", dot.client));
         } else if !gone.is_empty() {
             let name = SEEN.name;
-            let warning =
+            let note =
                 format!("{name} would be violated. To judge it, add no-write-is-lost to `relies_on` in [workload].");
-            findings.remark(Remark::warning(&[warning]));
+            findings.remark(Remark::note(note));
         }
         findings.remark(Remark::new("Conflicts", text).with_counts([("overwritten", gone.len() as u64)]));
     }

@@ -117,8 +117,8 @@ impl Calls {
         }
         if self.has_lacked_ready {
             findings.untested(NEVER_OUT, "a client had only instances that were not ready");
-            let warning = "calls failed because health checks had marked all instances of a service as not ready. With `fail_open`, clients call them anyway.";
-            findings.remark(Remark::warning(&[warning.to_owned()]));
+            let note = "calls failed because health checks had marked all instances of a service as not ready. With `fail_open`, clients call them anyway.";
+            findings.remark(Remark::note(note));
         }
     }
 

@@ -83,9 +83,9 @@ impl Monitor<Msg> for Learning {
         let has_stalled = world.now().since(self.trained_at) > self.trained_at.since(Time::ZERO);
         let lacks_a_client = world.is_up(SERVER) && self.federation.clients().any(|client| !world.is_up(client));
         if has_stalled && lacks_a_client && !self.federation.is_finished(last) {
-            let warning = "a client is down, and no model was made in the second half of the run; \
+            let note = "a client is down, and no model was made in the second half of the run; \
                 the server waits for a client until the `deadline`, and a round needs `min_updates`";
-            findings.remark(Remark::warning(&[warning.into()]));
+            findings.remark(Remark::note(note));
         }
         findings.remark(task.about());
         findings.remark(Self::model_remark(&score, last.version));

@@ -129,8 +129,8 @@ impl Monitor<Msg> for Progress {
         let config = &self.federation.config;
         let sent = world.stats().kinds().get("train").map_or(0, |counts| counts.sent);
         if config.model_size.is_some() && 2 * self.repeats > sent {
-            let warning = "most models that the server sent were repeats; make `retry` longer than a transfer takes";
-            findings.remark(Remark::warning(&[warning.into()]));
+            let note = "most models that the server sent were repeats; make `retry` longer than a transfer takes";
+            findings.remark(Remark::note(note));
         }
         if self.federation.is_finished(world.node(SERVER).disk()) || world.ids().all(|id| world.is_up(id)) {
             return;

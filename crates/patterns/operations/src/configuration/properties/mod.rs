@@ -233,19 +233,19 @@ impl Monitor<Msg> for Watchman {
         let is_stopped = |instance: &Instance| instance.running().is_some() && !instance.serves();
         let is_doomed = |instance: &Instance| instance.running().is_some_and(|it| it.quality() == Quality::Harmful);
         if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_stopped)) {
-            let warning = "at the end, instances were out of service because a bad value had stopped them.";
-            findings.remark(Remark::warning(&[warning.to_owned()]));
+            let note = "at the end, instances were out of service because a bad value had stopped them.";
+            findings.remark(Remark::note(note));
         } else if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_doomed)) {
-            let warning = "at the end, instances ran a bad value that had not stopped them yet.";
-            findings.remark(Remark::warning(&[warning.to_owned()]));
+            let note = "at the end, instances ran a bad value that had not stopped them yet.";
+            findings.remark(Remark::note(note));
         }
         if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(Instance::is_blank)) {
-            let warning = "at the end, instances were out of service because they had no readable settings.";
-            findings.remark(Remark::warning(&[warning.to_owned()]));
+            let note = "at the end, instances were out of service because they had no readable settings.";
+            findings.remark(Remark::note(note));
         }
         if self.has_withdrawn_good {
-            let warning = "a good change was withdrawn, because an instance of its stage did not confirm it within `stage_time` plus `stalls_after`.";
-            findings.remark(Remark::warning(&[warning.to_owned()]));
+            let note = "a good change was withdrawn, because an instance of its stage did not confirm it within `stage_time` plus `stalls_after`.";
+            findings.remark(Remark::note(note));
         }
     }
 }

@@ -226,9 +226,7 @@ impl Monitor<Msg> for Conduct {
         notes.extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
         notes.extend(world.ids().find_map(|node| stray(world, node)));
         notes.extend(services(world).filter(|_| !self.has_crashed).filter_map(|(node, it)| restarts(world, node, it)));
-        if !notes.is_empty() {
-            findings.remark(Remark::warning(&notes));
-        }
+        notes.into_iter().for_each(|text| findings.remark(Remark::note(text)));
     }
 }
 

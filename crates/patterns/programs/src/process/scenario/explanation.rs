@@ -79,13 +79,13 @@ impl Scenario {
     }
 
     /// A program that is refused a change of a file beside the scenario may have meant its own folder.
-    fn replaced_arguments(&self) -> Option<Remark> {
+    fn replaced_arguments(&self) -> Vec<Remark> {
         let doubts = self.tape.doubts();
         let is_refused = |path: &str| doubts.iter().any(|doubt| doubt.contains(&format!("could not change {path}")));
         let sentences = self.file.replaced.iter().filter(|(_, path)| is_refused(path)).map(|(word, _)| {
             format!("the argument `{word}` names something beside the scenario, so it became that path; for the node's own folder write /var/lib/faultlab/{word}")
         });
-        Some(sentences.collect::<Vec<_>>()).filter(|all| !all.is_empty()).map(|all| Remark::warning(&all))
+        sentences.map(Remark::note).collect()
     }
 
     /// Braces in a command may be meant as they stand. But a program that logs them has probably got them in place of an address.
@@ -99,7 +99,7 @@ impl Scenario {
                 "`{written}` in the command of {} is no placeholder; did you mean `{{{meant}}}`?",
                 machine.name
             );
-            Some(Remark::warning(&[text]))
+            Some(Remark::note(text))
         })
     }
 

@@ -95,7 +95,7 @@ impl Checker {
         let name = |node: NodeId| (node.index() < world.len()).then(|| world.name(node).to_owned());
         findings.violated(property, format!("{mistake}: {}", named(&text, name)));
         if let Some(exception) = rules::exception(&self.cluster, world) {
-            findings.remark(Remark::warning(&[named(&exception, name)]));
+            findings.remark(Remark::note(named(&exception, name)));
         }
         for other in self.claims().iter().filter(|claim| claim.name != property.name) {
             findings.unknown(other.name, "it was not checked after the first mistake");

@@ -44,7 +44,7 @@ impl Recovery {
         );
         match self.is_baseline_cut || baseline.failed > baseline.succeeded() {
             true => findings.unknown(RECOVERS.name, text),
-            false => findings.remark(Remark::warning(&[text + "."])),
+            false => findings.remark(Remark::note(text + ".")),
         }
     }
 
@@ -73,7 +73,7 @@ impl Recovery {
                 let why = format!("in the last tenth of the run, {failed} of {} {}", last.all, names[index]);
                 // A load that begins late is itself what the services must withstand, and may be refused on purpose.
                 if index == 0 && self.first_load.is_some() && !has_fault_struck(world) && self.first_release.is_none() {
-                    findings.remark(Remark::warning(&[why + "."]));
+                    findings.remark(Remark::note(why + "."));
                 } else {
                     findings.unknown(RECOVERS.name, why);
                 }
