@@ -1,6 +1,6 @@
 //! The patterns. Each group is a crate, and has a feature with its name.
 //!
-//! A pattern is reached as `patterns::raft`, whatever its group, and `services` as `patterns::architecture`. It uses the layers below and the components that it declares; a
+//! A pattern is reached as `patterns::raft`, whatever its group, and `services` also as `patterns::architecture`. It uses the layers below and the components that it declares; a
 //! replicated registry, for example, holds the core of Raft. Nothing below the groups knows a pattern by name.
 
 #[cfg(feature = "basics")]
@@ -34,14 +34,10 @@ pub use faultlab_scenario::Group;
 pub use faultlab_security::{self as security, bft, chain, trust};
 #[cfg(feature = "services")]
 #[doc(inline)]
-pub use faultlab_services as architecture;
+pub use faultlab_services::{self as architecture, self as services};
 #[cfg(feature = "transactions")]
 #[doc(inline)]
 pub use faultlab_transactions::{self as transactions, barrier, business, outbox, queue, saga, tcc, two_phase_commit};
-// The pattern `services` with the settings of versions 0.1.0 and 0.4.0, which programs build field by field.
-#[cfg(feature = "services")]
-#[doc(hidden)]
-pub use faultlab_services::{graph, v0_4 as services};
 
 use crate::scenario::AnyPattern;
 

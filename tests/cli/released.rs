@@ -1,34 +1,14 @@
-//! Programs that were written against the released library go on compiling.
-//!
-//! `stored/paths.txt` has the public paths of commit 7d3d61f4 as rustdoc lists them, each with its fields, variants and methods.
-//! `stored/0.4.0/paths.txt` has what commit b63abf34 added. Neither is ever changed. `promises.rs` guards the command.
+//! What the release shows, and what readers have written with it, goes on working. `promises.rs` guards the command.
 
 use crate::support::Place;
 use std::fmt::Write as _;
 use std::process::Command;
 
-/// Released commits, and the programs in them that use the library as a user does.
-const PROGRAMS: &[(&str, &[&str])] = &[
-    (
-        "cb7be72",
-        &[
-            "examples/lock_service.rs",
-            "examples/primary_backup.rs",
-            "examples/token_bucket.rs",
-            "tests/fates.rs",
-            "tests/nemesis.rs",
-            "tests/panicking_handler.rs",
-            "tests/patterns.rs",
-            "tests/semantics.rs",
-            "tests/shrink.rs",
-            "tests/sweep.rs",
-        ],
-    ),
-    ("7d3d61f4", &["examples"]),
-    ("b63abf34", &["examples", "lessons/course"]),
-];
+/// The latest release, whose examples show the library.
+const RELEASE: &str = "cddf07d7";
 
-const PATHS: &str = concat!(include_str!("stored/paths.txt"), include_str!("stored/0.4.0/paths.txt"));
+/// Releases whose lessons readers may have answered.
+const COURSES: [&str; 2] = ["b63abf34", RELEASE];
 
 /// The released features. Cargo refuses a dependency that asks for one that is gone.
 const FEATURES: &str = "basics cli consensus data discovery edge lab operations page patterns physics process proptest \
@@ -52,26 +32,22 @@ fn git(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// A library that imports every path. Members cannot be imported, so its documentation links to them.
-fn library_of_all_paths() -> String {
-    let mut code = String::from("#![allow(unused_imports)]\n#![deny(rustdoc::broken_intra_doc_links)]\n");
-    for (number, line) in PATHS.lines().enumerate() {
-        let mut words = line.split(' ');
-        let path = words.next().unwrap();
-        for member in words {
-            writeln!(code, "/// [faultlab::{path}::{member}]").unwrap();
-        }
-        writeln!(code, "pub mod m{number} {{ use faultlab::{path}; }}").unwrap();
-    }
-    code
+/// Copies the Rust files in a folder of a commit, and returns their paths.
+fn copy(place: &Place, commit: &str, folder: &str, to: &str) -> Vec<String> {
+    let files = git(&["ls-tree", "-r", "--name-only", commit, folder]);
+    let copy = |file: &str| {
+        let path = format!("{to}{file}");
+        place.write(&path, git(&["show", &format!("{commit}:{file}")]));
+        path
+    };
+    files.lines().filter(|file| file.ends_with(".rs")).map(copy).collect()
 }
 
-/// A program with the released solution of each lesson. Readers' answers in Rust use the same names of the lab.
-fn program_of_all_answers() -> String {
+/// A program with these solutions of lessons. Readers' answers in Rust use the same names of the lab.
+fn program_of_answers(files: &[String]) -> String {
     let mut code = String::from("#![allow(dead_code, unused_extern_crates)]\n");
     code += "extern crate faultlab_lessons as faultlab;\nfn main() {}\n";
-    let files = git(&["ls-tree", "-r", "--name-only", "b63abf34", "lessons/course"]);
-    for (number, file) in files.lines().filter(|file| file.ends_with("/reference.rs")).enumerate() {
+    for (number, file) in files.iter().filter(|file| file.ends_with("/reference.rs")).enumerate() {
         writeln!(code, "#[path = \"../{file}\"]\nmod answer{number};").unwrap();
     }
     code
@@ -79,27 +55,23 @@ fn program_of_all_answers() -> String {
 
 #[test]
 #[ignore = "long, and needs git with the history of the repository"]
-fn released_paths_and_programs_compile() {
+fn released_examples_and_answers_compile() {
     let library = toml::Value::String(env!("CARGO_MANIFEST_DIR").into());
     let lessons = toml::Value::String(concat!(env!("CARGO_MANIFEST_DIR"), "/lessons").into());
     let features: Vec<&str> = FEATURES.split(' ').collect();
-    let place = Place::with(&[("Cargo.toml", "[workspace]\nmembers = [\"at-*\"]\nresolver = \"3\"\n")]);
-    for (commit, programs) in PROGRAMS {
-        let manifest = format!(
-            "[package]\nname = \"at-{commit}\"\nedition = \"2024\"\n[features]\ndefault = [\"patterns\"]\npatterns = []\n\
-             [dependencies]\nfaultlab = {{ path = {library}, features = {features:?} }}\n\
-             faultlab-lessons = {{ path = {lessons} }}{DEPENDENCIES}"
-        );
-        place.write(&format!("at-{commit}/Cargo.toml"), manifest);
-        let files = git(&[&["ls-tree", "-r", "--name-only", commit], *programs].concat());
-        for file in files.lines().filter(|file| file.ends_with(".rs")) {
-            place.write(&format!("at-{commit}/{file}"), git(&["show", &format!("{commit}:{file}")]));
-        }
+    let manifest = format!(
+        "[workspace]\n[package]\nname = \"released\"\nedition = \"2024\"\n\
+         [features]\ndefault = [\"patterns\"]\npatterns = []\n\
+         [dependencies]\nfaultlab = {{ path = {library}, features = {features:?} }}\n\
+         faultlab-lessons = {{ path = {lessons} }}{DEPENDENCIES}"
+    );
+    let place = Place::with(&[("Cargo.toml", &manifest)]);
+    copy(&place, RELEASE, "examples", "");
+    for commit in COURSES {
+        let files = copy(&place, commit, "lessons/course", &format!("{commit}/"));
+        place.write(&format!("examples/answers_{commit}.rs"), program_of_answers(&files));
     }
-    place.write("at-7d3d61f4/src/lib.rs", library_of_all_paths());
-    place.write("at-b63abf34/examples/answers.rs", program_of_all_answers());
     place.assert_compiles("");
-    place.assert_cargo("", &["doc", "--release", "--no-deps", "--lib", "--package", "at-7d3d61f4"]);
 }
 
 /// Links and scripts name scenarios and their variants. `tests/scenarios.rs` keeps the list of digests complete.

@@ -140,7 +140,7 @@ fn it_is_known_which_faults_are_drawn() {
     // Only some patterns get these, so other sweeps must not say that they missed them.
     assert!(drawn.remove("partition_by_phase") && drawn.remove("clock_step"));
     let nothing = Tally::default();
-    let could: BTreeSet<_> = nothing.never_struck().filter(|kind| !kind.starts_with("messages")).collect();
+    let could: BTreeSet<_> = nothing.never_injected().filter(|kind| !kind.starts_with("messages")).collect();
     assert_eq!(drawn, could);
     assert!(nothing.never_drawn().all(|kind| !drawn.contains(kind)));
 }

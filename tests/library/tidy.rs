@@ -32,20 +32,8 @@ fn a_module_uses_none_that_stands_above_it_in_its_crate() {
 }
 
 /// The rooms of `faultlab-scenario`, from low to high, as its `lib.rs` lists them.
-const ROOMS: &[&str] = &[
-    "reading",
-    "tables",
-    "faults",
-    "file",
-    "pattern",
-    "running",
-    "validate",
-    "plans",
-    "catalogue",
-    "schema",
-    "load",
-    "old_names",
-];
+const ROOMS: &[&str] =
+    &["reading", "tables", "faults", "file", "pattern", "running", "validate", "plans", "catalogue", "schema", "load"];
 
 /// What a line names directly behind a path. A longer path that ends in this one is another, and `super::*` is how a test module
 /// imports the file that it stands in.

@@ -22,7 +22,6 @@ mod linearizable;
 pub mod liveness;
 mod lookahead;
 mod memory;
-mod old_names;
 mod premise;
 pub mod violation;
 
@@ -41,8 +40,6 @@ pub use linearizable::{Calls, Linearizable, Words};
 pub use liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling, Task};
 pub use lookahead::Lookahead;
 pub use memory::Memory;
-#[doc(hidden)]
-pub use old_names::{Claim, Standing};
 #[doc(hidden)]
 pub use premise::NeedsAnswer;
 

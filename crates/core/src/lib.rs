@@ -8,7 +8,6 @@
 
 pub mod actor;
 pub mod engine;
-mod old_names;
 #[cfg(feature = "files")]
 mod quantities;
 pub mod sim;

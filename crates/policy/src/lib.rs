@@ -14,7 +14,6 @@
 
 pub mod calling;
 pub mod detecting;
-mod old_names;
 pub mod scaling;
 pub mod serving;
 pub mod tracing;

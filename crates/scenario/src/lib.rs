@@ -20,7 +20,6 @@ mod catalogue;
 mod faults;
 mod file;
 mod load;
-mod old_names;
 mod pattern;
 mod plans;
 mod reading;

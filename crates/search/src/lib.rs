@@ -4,5 +4,4 @@
 //! - [`testing`]: the same as property tests in an ordinary `#[test]`, and conversations.
 
 pub mod explore;
-mod old_names;
 pub mod testing;

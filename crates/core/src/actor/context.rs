@@ -157,16 +157,4 @@ impl<P: Protocol> Context<'_, P> {
     pub fn note(&mut self, name: &'static str, amount: u64) {
         self.effects.add(|| Effect::Note { name, amount });
     }
-
-    /// Runs a handler, and returns copies of its effects.
-    pub(crate) fn copy_effects(&mut self, handler: impl FnOnce(&mut Context<P>)) -> Vec<Effect<P>> {
-        let mut copies = Vec::new();
-        let Self { id, clock, steady, .. } = *self;
-        let effects = Effects::Listed(&mut copies);
-        handler(&mut Context { id, clock, steady, disk: self.disk, choices: &mut *self.choices, effects });
-        for effect in &copies {
-            self.effects.add(|| effect.clone());
-        }
-        copies
-    }
 }

@@ -9,9 +9,6 @@ use crate::engine::{NodeId, SpanRange};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Exchange<P: Protocol> {
-    /// How many inputs came before it since the node started. Only the `Transcript` of version 0.1.0 counts them.
-    #[doc(hidden)]
-    pub number: u32,
     /// The input.
     pub input: Input<P>,
     /// The effects in their order. Writes are left out, because monitors see the disk.
@@ -21,7 +18,7 @@ pub struct Exchange<P: Protocol> {
 impl<P: Protocol> Exchange<P> {
     /// A start without effects.
     pub(crate) fn start() -> Self {
-        Self { number: 0, input: Input::Start, effects: Vec::new() }
+        Self { input: Input::Start, effects: Vec::new() }
     }
 
     /// Replaces the input and the effects.

@@ -77,6 +77,3 @@ pub use process::FaultNews;
 pub use process::{Cue, ProcessFault};
 pub use protocol::{Data, Durable, Effect, Input, OpId, Protocol, Undelivered};
 pub use state_lines::StateLines;
-
-#[doc(hidden)]
-pub use crate::old_names::{Sheet, Transcript, sheet};

@@ -85,13 +85,7 @@ pub trait Actor<P: Protocol>: State<P> {
     /// The same lines one by one, in place of [`show`](Self::show): each with what it is made from. The recorder of states reads a node
     /// after every event, and formats only the lines that are new. Worth it for a program that receives messages all the time.
     fn describe(&self, disk: &P::Disk, lines: &mut StateLines) {
-        lines.forward::<Self>(|lines| self.tell(disk, lines));
-    }
-
-    /// The name of `describe` in version 0.1.0. An actor may define either, and a caller may use either.
-    #[doc(hidden)]
-    fn tell(&self, disk: &P::Disk, lines: &mut StateLines) {
-        lines.forward::<Self>(|lines| self.describe(disk, lines));
+        let _ = (disk, lines);
     }
 }
 

@@ -17,8 +17,6 @@ pub struct StateLines {
     added: usize,
     /// How many there were before.
     before: usize,
-    /// The type of the actor whose default method is calling its other name.
-    forwarding: &'static str,
 }
 
 /// A line, and what changed in it.
@@ -58,16 +56,6 @@ impl StateLines {
         let mut state = Self::default();
         describe(&mut state);
         state.lines.into_iter().map(|entry| entry.line).collect()
-    }
-
-    /// Calls a method of the actor `A` under its other name, unless that name has led here: then the actor defines neither.
-    pub(super) fn forward<A: ?Sized>(&mut self, call: impl FnOnce(&mut Self)) {
-        let actor = std::any::type_name::<A>();
-        let outer = std::mem::replace(&mut self.forwarding, actor);
-        if outer != actor {
-            call(self);
-        }
-        self.forwarding = outer;
     }
 
     /// Adds a line whose value is put into words only if its `source` is not what it was the last time. Whatever the words depend on must

@@ -34,9 +34,6 @@ pub use size::{ByteRate, Bytes};
 pub use time::{LocalTime, Span, SpanRange, Time};
 pub use units::{Rate, Share};
 
-#[doc(hidden)]
-pub use crate::old_names::law;
-
 /// A node of a run: a server or a client. Nodes are numbered from zero in the order in which they were added.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u32);

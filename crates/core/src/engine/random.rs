@@ -17,9 +17,6 @@ use super::units::Share;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
 
-#[doc(hidden)]
-pub use crate::old_names::Fate;
-
 /// What a stream is for; part of its key. The numbers are part of the trace format: never reuse one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]

@@ -11,9 +11,6 @@ use super::signed::SignedSpan;
 use super::time::{Span, Time};
 use std::any::Any;
 
-#[doc(hidden)]
-pub use crate::old_names::{Passage, What};
-
 /// The number of a record in its run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordId(pub u64);

@@ -17,9 +17,6 @@ use crate::engine::{Factor, NodeId, Span, Time};
 use std::fmt;
 use std::hash::{Hash as _, Hasher as _};
 
-#[doc(hidden)]
-pub use crate::old_names::Who;
-
 /// Something that goes wrong at a given moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {

@@ -71,6 +71,3 @@ pub use timetable::FaultEffect;
 #[doc(hidden)]
 pub use world::panic_text;
 pub use world::{End, Injected, Panic, Settled, Step, World};
-
-#[doc(hidden)]
-pub use crate::old_names::{Inflicted, Strike, ailment};

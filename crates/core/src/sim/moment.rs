@@ -7,9 +7,6 @@ use super::fault::{Action, Targets};
 use crate::actor::Cue;
 use crate::engine::Span;
 
-#[doc(hidden)]
-pub use crate::old_names::Deed;
-
 /// What a node does at a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -2,7 +2,6 @@
 
 pub mod echo;
 pub mod ids;
-mod old_names;
 
 use faultlab_scenario::{AnyPattern, Group};
 

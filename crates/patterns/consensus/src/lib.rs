@@ -1,7 +1,6 @@
 //! Servers that agree: on a log, on a leader, on who may use something now.
 
 pub mod lock;
-mod old_names;
 pub mod paxos;
 pub mod raft;
 pub mod redlock;

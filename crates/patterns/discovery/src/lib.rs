@@ -1,7 +1,6 @@
 //! How services find each other, and how soon they notice that one is gone.
 
 pub mod gossip;
-mod old_names;
 pub mod registry;
 
 use faultlab_scenario::{AnyPattern, Group};

@@ -48,7 +48,6 @@ pub mod mesh;
 #[doc(hidden)]
 pub mod message;
 mod observer;
-mod old_names;
 #[doc(hidden)]
 pub mod properties;
 mod show;
@@ -60,8 +59,6 @@ pub mod topology;
 mod tradeoffs;
 mod visits;
 
-#[doc(hidden)]
-pub use old_names::{deeds, graph, places, v0_4};
 pub use topology::expanded;
 
 use config::{Config, Load};

@@ -13,9 +13,6 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::old_names::Alarm;
-
 /// The number of an attempt, unique for its caller.
 pub type Attempt = SlabKey;
 

@@ -5,7 +5,6 @@
 
 pub mod barrier;
 pub mod business;
-mod old_names;
 pub mod outbox;
 pub mod queue;
 pub mod saga;

@@ -88,9 +88,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tested::Tested;
 
-#[doc(hidden)]
-pub use crate::old_names::Trouble;
-
 /// How many seeds a test runs at least if it does not say. A bug that needs two coincidences is easily missed by a hundred.
 const SEEDS: u64 = 1_000;
 

@@ -16,9 +16,6 @@ use crate::engine::random::{Draws, scale};
 use crate::engine::time::{Span, SpanRange};
 use crate::engine::units::Share;
 
-#[doc(hidden)]
-pub use crate::old_names::Treatment;
-
 /// What a window changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {

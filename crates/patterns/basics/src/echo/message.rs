@@ -8,9 +8,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
-#[doc(hidden)]
-pub use crate::old_names::Alarm;
-
 /// The number of a request, unique for its client and ascending.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId(pub u64);

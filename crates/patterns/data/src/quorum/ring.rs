@@ -5,12 +5,12 @@
 use super::Config;
 use crate::keyspace::Key;
 use faultlab_core::engine::NodeId;
-use faultlab_core::engine::random::{Fate, scale};
+use faultlab_core::engine::random::{Draws, scale};
 use std::fmt;
 
 /// The place of a key on the ring.
 pub(super) fn token(key: Key) -> u64 {
-    Fate::of(0, key.0.into()).bits(0)
+    Draws::of(0, key.0.into()).bits(0)
 }
 
 /// How far the joins have come. Servers join one at a time, so a later version of the ring is a greater one.

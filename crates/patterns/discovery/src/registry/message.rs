@@ -11,9 +11,6 @@ use faultlab_core::engine::{NodeId, Span};
 use std::fmt;
 use std::str::FromStr;
 
-#[doc(hidden)]
-pub use crate::old_names::Wish;
-
 /// A list of who offers a service; the second says whether checks let it take calls.
 pub type Listed = Vec<(Occupant, bool)>;
 

@@ -230,7 +230,7 @@ impl OnCall {
     /// The services that the faults of the scenario struck. After a bad release or a surge there are none, and those are at fault that
     /// became worse although nothing that they call did.
     fn guilty(&self, world: &World<Msg>, seen: &Seen) -> Vec<usize> {
-        let targets = (0..world.faults().len()).flat_map(|fault| world.struck(fault).iter().flatten());
+        let targets = (0..world.faults().len()).flat_map(|fault| world.fault_targets(fault).iter().flatten());
         let struck: Vec<usize> = targets.filter_map(|node| self.service_of(*node)).collect();
         let is_worse = |service: &usize| match self.before.services.contains_key(service) {
             true => self.grown(seen, *service) >= 2_000,

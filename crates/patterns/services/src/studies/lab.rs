@@ -126,13 +126,13 @@ impl Work {
             serde_json::from_value(numbers).expect("a median and a greater percentile")
         };
         // The distribution scales with its median.
-        let (of_the_same_median, _) = mean_and_square(with_median(mean.as_nanos()).law());
+        let (of_the_same_median, _) = mean_and_square(with_median(mean.as_nanos()).distribution());
         with_median((mean.as_nanos() as f64 * mean.as_nanos() as f64 / of_the_same_median) as u64)
     }
 
     /// The mean of the square, relative to the square of the mean: 1 for constant work, 2 for exponential.
     pub(super) fn second_moment(self) -> f64 {
-        let (mean, square) = mean_and_square(self.latency(Span::from_millis(100)).law());
+        let (mean, square) = mean_and_square(self.latency(Span::from_millis(100)).distribution());
         square / (mean * mean)
     }
 }
@@ -215,7 +215,7 @@ impl Station {
         service.workers = self.workers;
         service.queue = self.queue;
         service.time = self.work.latency(self.mean_work());
-        let work = mean_and_square(service.time.law()).0;
+        let work = mean_and_square(service.time.distribution()).0;
         let moments = moments(GAP, self.requests, seed);
         let edges: Vec<Time> = (0..=PARTS).map(|part| edge(&moments, part)).collect();
         let mut world = world(&config, balancer, moments, seed);

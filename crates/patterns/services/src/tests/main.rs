@@ -4,7 +4,6 @@ mod bad_input;
 mod calls;
 mod healing;
 mod products;
-mod released;
 mod resources;
 mod services;
 

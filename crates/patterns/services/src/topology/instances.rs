@@ -19,10 +19,13 @@ impl Topology<'_> {
         let mut stages = |calls: &[Stage]| -> Vec<Vec<Step>> {
             calls.iter().map(|stage| stage.calls().map(|call| ways.step(call)).collect()).collect()
         };
-        let own =
-            instance::Endpoint { time: table.time.law().clone(), errors: table.errors, stages: stages(&table.calls) };
+        let own = instance::Endpoint {
+            time: table.time.distribution().clone(),
+            errors: table.errors,
+            stages: stages(&table.calls),
+        };
         let others = table.endpoints.values().map(|endpoint| instance::Endpoint {
-            time: endpoint.time.as_ref().unwrap_or(&table.time).law().clone(),
+            time: endpoint.time.as_ref().unwrap_or(&table.time).distribution().clone(),
             errors: endpoint.errors.unwrap_or(table.errors),
             stages: stages(&endpoint.calls),
         });
@@ -39,7 +42,7 @@ impl Topology<'_> {
                 Some(owner) => Some(self.instances(owner)[place as usize]),
                 None => self.controllers[service as usize],
             },
-            breaks: table.breaks.as_ref().map(|breaks| (breaks.after.law().clone(), breaks.helps)),
+            breaks: table.breaks.as_ref().map(|breaks| (breaks.after.distribution().clone(), breaks.helps)),
             sidecar: self.sidecars(service).map(|sidecars| self.instances(sidecars)[place as usize]),
             control_plane: self.control_plane.filter(|_| mesh::is_proxy(self.config, self.names[service as usize])),
             bug: self.config.bug,

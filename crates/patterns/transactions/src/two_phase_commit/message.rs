@@ -8,9 +8,6 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::old_names::Alarm;
-
 /// What a participant saw in the accounts that it was asked to look at, in their order; `None` if it was asked to change
 /// something.
 pub type Seen = Option<Arc<[Amount]>>;

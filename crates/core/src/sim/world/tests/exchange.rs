@@ -1,7 +1,7 @@
 //! The record of the last step.
 
 use super::{LISTENER, Saved, Tick, WRITER, at, crash, setup};
-use crate::actor::{Context, FirstChoice, Input, Transcript};
+use crate::actor::{FirstChoice, Input};
 use crate::engine::{NodeId, Time};
 use crate::sim::steered::Stimulus;
 use crate::sim::{Setup, World};
@@ -58,37 +58,4 @@ fn the_model_checker_shows_the_exchange_of_the_event_that_it_presents() {
     assert_eq!(last(&world), Some((WRITER, Input::Start, 1)));
     world.present(Time::ZERO, None);
     assert_eq!(last(&world), None);
-}
-
-/// An actor of version 0.1.0, which records its own steps.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Echo(Transcript<Saved>);
-
-impl Echo {
-    fn handle(&mut self, input: Input<Saved>, ctx: &mut Context<Saved>) {
-        Transcript::record(self, |echo| &mut echo.0, input, ctx, |_, _, ctx| ctx.send(ctx.id(), Saved(1)));
-    }
-}
-
-impl crate::actor::Actor<Saved> for Echo {
-    fn on_start(&mut self, ctx: &mut Context<Saved>) {
-        self.handle(Input::Start, ctx);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Saved, ctx: &mut Context<Saved>) {
-        self.handle(Input::Message { from, message }, ctx);
-    }
-}
-
-#[test]
-fn a_transcript_records_its_first_steps() {
-    let mut setup = setup(50);
-    setup.cluster = crate::sim::Cluster::new();
-    let echo = setup.cluster.server("echo", Echo(Transcript::new(2, |_| true)));
-    let mut world = World::new(setup);
-    let mut step = || {
-        world.step().expect("the echo goes on");
-        world.actor::<Echo>(echo)?.0.last().map(|exchange| (exchange.number, exchange.sent().count()))
-    };
-    assert_eq!([step(), step(), step()], [Some((0, 1)), Some((1, 1)), None]);
 }

@@ -12,9 +12,6 @@ use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::{LocalTime, NodeId, Span, SpanRange};
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::old_names::Wish;
-
 /// A set of servers by number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Servers(u128);

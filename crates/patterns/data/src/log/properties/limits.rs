@@ -142,5 +142,5 @@ impl Monitor<Msg> for Limits {
 /// A producer that was paused is late through no fault of its own.
 fn was_paused(world: &World<Msg>, producer: NodeId) -> bool {
     let mut pauses = world.faults().iter().enumerate().filter(|(_, fault)| matches!(fault.action, Action::Pause(_)));
-    pauses.any(|(fault, _)| world.struck(fault).iter().any(|nodes| nodes.contains(&producer)))
+    pauses.any(|(fault, _)| world.fault_targets(fault).iter().any(|nodes| nodes.contains(&producer)))
 }

@@ -28,9 +28,6 @@ pub mod records;
 pub(super) mod rules;
 pub mod visible;
 
-#[doc(hidden)]
-pub use crate::old_names::calm;
-
 use super::client::Client;
 use super::config::{Config, Kind};
 use super::instance::Instance;

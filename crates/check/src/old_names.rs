@@ -1,3 +1,0 @@
-//! The names of version 0.1.0. Programs that use them keep working, and the documentation shows only the present ones.
-
-pub use crate::{Property as Claim, PropertyStatus as Standing};
