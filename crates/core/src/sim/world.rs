@@ -310,7 +310,7 @@ impl<P: Protocol> World<P> {
     fn reach_end(&mut self) -> Option<Step> {
         self.now = self.until;
         let Some(more) = (self.overtime)(self) else { return self.finish(End::Finished) };
-        self.until = self.until + more;
+        self.until += more;
         self.step()
     }
 
