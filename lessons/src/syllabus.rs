@@ -114,15 +114,6 @@ pub enum Kind {
 impl Kind {
     /// All of them.
     pub const ALL: [Self; 3] = [Self::Safety, Self::Liveness, Self::Cost];
-
-    /// As a word.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Safety => "safety",
-            Self::Liveness => "liveness",
-            Self::Cost => "cost",
-        }
-    }
 }
 
 /// One thing that an answer must stand.

@@ -74,11 +74,6 @@ impl Roster {
         self.members().filter(move |(_, other)| *other == identity).map(|(node, _)| node)
     }
 
-    /// Whether several nodes have this identity.
-    pub fn has_twin(&self, identity: Identity) -> bool {
-        self.twins.contains(&identity)
-    }
-
     /// Sends a message to all nodes that have this identity.
     pub fn send<P: Protocol>(&self, ctx: &mut Context<P>, to: Identity, message: P) {
         self.nodes(to).for_each(|node| ctx.send(node, message.clone()));

@@ -92,21 +92,6 @@ impl States {
         watcher.states()
     }
 
-    /// A node's lines after a record, in the order of [`labels`](Self::labels): slot, label and value.
-    pub fn at(&self, node: NodeId, record: RecordId) -> Vec<(Slot, &str, u64)> {
-        let mut values = vec![None; self.labels.len()];
-        let mut changes = self.changes.iter();
-        for moment in self.moments.iter().take_while(|moment| moment.record <= record) {
-            for change in changes.by_ref().take(moment.changes as usize) {
-                if moment.node == node {
-                    values[change.label as usize] = change.value;
-                }
-            }
-        }
-        let held = self.labels.iter().zip(values);
-        held.filter_map(|((slot, label), value)| Some((*slot, label.as_str(), value?))).collect()
-    }
-
     /// How many inputs waited at all nodes together when it was most.
     pub fn most_waiting(&self) -> u64 {
         let Some(inbox) = self.labels.iter().position(|(slot, _)| *slot == Slot::Inbox) else { return 0 };
@@ -134,6 +119,23 @@ mod tests {
     use faultlab_core::engine::{Span, SpanRange, Time};
     use faultlab_core::sim::fault::{Action, Fault, Targets};
     use faultlab_core::sim::{Cluster, Setup};
+
+    impl States {
+        /// A node's lines after a record, in the order of [`labels`](Self::labels): slot, label and value.
+        fn at(&self, node: NodeId, record: RecordId) -> Vec<(Slot, &str, u64)> {
+            let mut values = vec![None; self.labels.len()];
+            let mut changes = self.changes.iter();
+            for moment in self.moments.iter().take_while(|moment| moment.record <= record) {
+                for change in changes.by_ref().take(moment.changes as usize) {
+                    if moment.node == node {
+                        values[change.label as usize] = change.value;
+                    }
+                }
+            }
+            let held = self.labels.iter().zip(values);
+            held.filter_map(|((slot, label), value)| Some((*slot, label.as_str(), value?))).collect()
+        }
+    }
 
     #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Count(u64);

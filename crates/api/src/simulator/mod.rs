@@ -79,12 +79,6 @@ impl<'a> Simulator<'a> {
         Self { patterns, limits: Limits::default() }
     }
 
-    /// The same with other limits.
-    #[must_use]
-    pub fn with_limits(self, limits: Limits) -> Self {
-        Self { limits, ..self }
-    }
-
     /// The answer to a request, as a line of JSON.
     pub fn answer(&self, request: &str, progress: Progress<'_>) -> String {
         refusal::answer(request, |request| self.handle(request, progress))

@@ -37,21 +37,11 @@ impl Clock {
         *self == Self::default()
     }
 
-    /// What the clock shows at the moment `now`; a clock set back too far shows zero.
-    pub fn read(&self, now: Time) -> LocalTime {
-        self.read_both(now).0
-    }
-
     /// What the clock shows and its steady reading, for the price of one.
     #[inline]
     pub(crate) fn read_both(&self, now: Time) -> (LocalTime, LocalTime) {
         let steady = self.steady(now);
         (LocalTime::from_nanos(steady.saturating_add_signed(self.shift)), LocalTime::from_nanos(steady))
-    }
-
-    /// The steady reading at the moment `now`: what the clock would show if it had never been set.
-    pub fn read_steady(&self, now: Time) -> LocalTime {
-        LocalTime::from_nanos(self.steady(now))
     }
 
     #[inline]
@@ -104,6 +94,13 @@ impl Clock {
 mod tests {
     use super::*;
     use crate::engine::random::{Domain, Stream};
+
+    impl Clock {
+        /// What the clock shows at the moment `now`; a clock set back too far shows zero.
+        fn read(&self, now: Time) -> LocalTime {
+            self.read_both(now).0
+        }
+    }
 
     fn at(millis: u64) -> Time {
         Time::ZERO + Span::from_millis(millis)

@@ -215,14 +215,6 @@ impl<K: Numbered, V> Table<K, V> {
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (K, &V)> {
         self.runs.iter().flat_map(|run| run.rows_from(0))
     }
-
-    /// The rows whose keys are at least `from` and below `to`.
-    pub fn range(&self, from: K, to: K) -> impl Iterator<Item = (K, &V)> {
-        let ((upper, lower), to) = (halves(from), to.number());
-        let runs = &self.runs[run(&self.runs, upper).unwrap_or_else(|place| place)..];
-        let rows = runs.iter().flat_map(move |run| run.rows_from::<K>(if run.upper == upper { lower } else { 0 }));
-        rows.take_while(move |(key, _)| key.number() < to)
-    }
 }
 
 impl<V> Run<V> {
@@ -296,8 +288,6 @@ mod tests {
             let key = number(&mut rng);
             assert_eq!((table.get(key), table.len()), (tree.get(&key), tree.len()));
             assert!(table.iter().eq(tree.iter().map(|(key, row)| (*key, row))));
-            let to = key + number(&mut rng);
-            assert!(table.range(key, to).eq(tree.range(key..to).map(|(key, row)| (*key, row))));
             assert_eq!((format!("{table:?}"), Digest::of(&table)), (format!("{tree:?}"), Digest::of(&tree)));
         }
     }

@@ -51,11 +51,6 @@ pub struct Slowness {
     pub disk: u32,
 }
 
-impl Slowness {
-    /// As fast as ever.
-    pub const NONE: Self = Self { work: 1, disk: 1 };
-}
-
 /// How single nodes differ from perfect machines throughout a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeSettings {

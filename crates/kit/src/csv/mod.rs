@@ -250,14 +250,6 @@ impl<'t> Csv<'t> {
     }
 }
 
-/// The records of a file that need not have a header. Its titles are among them.
-///
-/// # Errors
-/// If a quote is not closed.
-pub fn records(text: &str) -> Result<Vec<Record<'_>>, CsvError> {
-    Records::new(text, delimiter(text)).collect()
-}
-
 fn is_missing(cell: &str) -> bool {
     MISSING.iter().any(|word| cell.eq_ignore_ascii_case(word))
 }

@@ -70,17 +70,6 @@ impl Failure {
             Self::Timeout => Status::TimedOut,
         }
     }
-
-    /// Its name in scenario files.
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Refused => "refused",
-            Self::Reset => "reset",
-            Self::Timeout => "timeout",
-            Self::Overloaded => "overloaded",
-            Self::Error => "error",
-        }
-    }
 }
 
 /// What a request asks for.

@@ -135,11 +135,6 @@ pub fn missing_letters(text: &str) -> String {
     picture::missing_letters(text)
 }
 
-/// Draws a violation that a judge of histories found.
-pub fn draw_violation(found: &Found, format: Format) -> Result<Chart, ChartError> {
-    draw_violation_during(found, &[], format)
-}
-
 /// Draws a violation, with what a nemesis did meanwhile.
 pub fn draw_violation_during(found: &Found, nemesis: &[Incident], format: Format) -> Result<Chart, ChartError> {
     picture::register_fonts()?;

@@ -7,7 +7,7 @@
 //! | [`mermaid()`] | a sequence diagram in an issue, a wiki or a book |
 //! | [`svg()`] | a picture for a paper or a slide |
 //! | [`csv()`] | spreadsheets and data frames |
-//! | [`otlp()`], [`jaeger()`], [`zipkin()`] | viewers of distributed traces |
+//! | [`otlp_at`], [`jaeger_at`], [`zipkin_at`] | viewers of distributed traces |
 //!
 //! Each takes a [`Part`] of a trace, because most of these tools, and the eyes behind them, are made for hundreds of events and
 //! not for a hundred thousand.
@@ -29,7 +29,7 @@ pub use excerpt::Excerpt;
 pub use mermaid::{TAKES as MERMAID_TAKES, mermaid};
 pub use perfetto::perfetto;
 pub use shiviz::shiviz;
-pub use spans::{jaeger, jaeger_at, otlp, otlp_at, zipkin, zipkin_at};
+pub use spans::{jaeger_at, otlp_at, zipkin_at};
 #[doc(hidden)]
 pub use svg::escaped;
 pub use svg::{Crowded, svg};

@@ -95,11 +95,8 @@ impl Failure {
     }
 
     /// The whole card; `replay` is the command that shows it again.
-    pub fn card(&self, replay: &str) -> String {
-        self.card_with(&[], replay)
-    }
-
-    /// The same with more facts, each under a label of at most eight letters. They stand before the faults and the diagram.
+    ///
+    /// Each of the `facts` has a label of at most eight letters. They stand before the faults and the diagram.
     pub fn card_with(&self, facts: &[(&str, String)], replay: &str) -> String {
         format!("{}  Replay: {replay}\n", Card { failure: self, more: facts })
     }

@@ -167,11 +167,6 @@ impl Call {
 
 impl CallGraph {
     /// Finds health and causes from the numbers. All nodes and calls have the same slices, and at least one.
-    pub fn new(slice: Span, end: Time, nodes: Vec<Service>, calls: Vec<Call>, faults: Vec<(String, Interval)>) -> Self {
-        Self::with_targets(slice, end, nodes, calls, faults, Vec::new())
-    }
-
-    /// The same, with the target of each fault.
     #[doc(hidden)]
     pub fn with_targets(
         slice: Span,

@@ -90,11 +90,6 @@ impl ScenarioError {
     pub fn mistakes(&self) -> impl Iterator<Item = (&Problem, &Excerpt)> {
         self.located.iter().map(|located| (&located.problem, &located.excerpt))
     }
-
-    /// Each mistake as a diagnostic that shows the file's lines.
-    pub fn diagnostics(&self) -> impl Iterator<Item = &(dyn Diagnostic + 'static)> {
-        self.located.iter().map(|located| located as &dyn Diagnostic)
-    }
 }
 
 /// A message as it is printed: without control characters, and not longer than a paragraph.

@@ -112,11 +112,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// One of the `numbers`, or its default.
-    pub fn number(&self, name: &str, default: u64) -> u64 {
-        self.numbers.get(name).copied().unwrap_or(default)
-    }
-
     /// New policies for one node.
     pub(super) fn plug(&self) -> Policies {
         let chosen = self.policies.iter().map(|name| (name, self.version.as_str()));

@@ -199,13 +199,6 @@ impl Network {
         }
     }
 
-    /// Sends the next message from `from` to `to`. Each arrival that the passage names must be answered by one call of
-    /// [`arrived`](Self::arrived), and so must a clogged message when it arrives after all.
-    #[inline]
-    pub fn send(&mut self, now: Time, from: NodeId, to: NodeId, parcel: Parcel) -> Delivery {
-        self.send_in_phase(now, (from, to), parcel, None)
-    }
-
     /// Sends a message that simply arrives once, as most do, and returns when. Changes nothing and returns `None` if anything else may
     /// become of it.
     // Each pattern has its own copy: every message comes by here.
@@ -233,7 +226,8 @@ impl Network {
         self.all_odd || self.reach.stops(from, to) || self.windows.cover(from, to)
     }
 
-    /// Sends any message, which may belong to a phase of its protocol.
+    /// Sends a message, which may belong to a phase of its protocol. Each arrival that the delivery names must be
+    /// answered by one call of [`arrived`](Self::arrived), and so must a clogged message when it arrives after all.
     pub(crate) fn send_in_phase(
         &mut self,
         now: Time,
@@ -405,6 +399,12 @@ fn in_order(settings: &LinkSettings, links: &mut Links, place: usize, due: Time)
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl Network {
+        fn send(&mut self, now: Time, from: NodeId, to: NodeId, parcel: Parcel) -> Delivery {
+            self.send_in_phase(now, (from, to), parcel, None)
+        }
+    }
 
     const A: NodeId = NodeId(0);
     const B: NodeId = NodeId(1);

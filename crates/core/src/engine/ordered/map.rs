@@ -102,12 +102,6 @@ impl<K, V> OrderedMap<K, V> {
         self.first_key_value().is_some_and(|(key, _)| goes(key)).then(|| self.take((0, 0)))
     }
 
-    /// Takes out the entry with the greatest key.
-    pub fn pop_last(&mut self) -> Option<(K, V)> {
-        let chunk = self.chunks.len().checked_sub(1)?;
-        Some(self.take((chunk, self.chunks[chunk].len().checked_sub(1)?)))
-    }
-
     /// Keeps only the entries of which this is true.
     pub fn retain(&mut self, mut stays: impl FnMut(&K, &mut V) -> bool) {
         let mut len = 0;
@@ -357,7 +351,7 @@ mod tests {
     #[test]
     fn a_map_that_was_emptied_is_like_a_new_one() {
         let mut map = OrderedMap::from([(1, 'a')]);
-        assert_eq!((map.remove(&1), map.pop_last(), map.pop_first()), (Some('a'), None, None));
+        assert_eq!((map.remove(&1), map.pop_first()), (Some('a'), None));
         assert_eq!((map.first_key_value(), map.last_key_value(), map.get(&1)), (None, None, None));
         assert_eq!((map.iter().size_hint(), map.range(0..).count(), map.range_mut(..=1).count()), ((0, Some(0)), 0, 0));
         assert_eq!((&map, Digest::of(&map)), (&OrderedMap::new(), Digest::of(&BTreeMap::<u8, char>::new())));
@@ -376,7 +370,6 @@ mod tests {
                 0..4 => assert_eq!(map.insert(key, step), standard.insert(key, step)),
                 4 => *map.entry(key).or_insert(9) += 1,
                 5 => assert_eq!(map.pop_first(), standard.pop_first()),
-                6 => assert_eq!(map.pop_last(), standard.pop_last()),
                 _ => assert_eq!(map.remove(&key), standard.remove(&key)),
             }
             if doing == 4 {

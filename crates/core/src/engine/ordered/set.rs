@@ -42,11 +42,6 @@ impl<T> OrderedSet<T> {
         self.0.first_key_value().map(|(member, ())| member)
     }
 
-    /// The greatest member.
-    pub fn last(&self) -> Option<&T> {
-        self.0.last_key_value().map(|(member, ())| member)
-    }
-
     /// Takes out the least member.
     pub fn pop_first(&mut self) -> Option<T> {
         self.0.pop_first().map(|(member, ())| member)
@@ -99,11 +94,6 @@ impl<T: Ord> OrderedSet<T> {
     /// The members that are not in the other set.
     pub fn difference<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> + Clone {
         self.iter().filter(|member| !other.contains(*member))
-    }
-
-    /// Whether all members are in the other set.
-    pub fn is_subset(&self, other: &Self) -> bool {
-        self.iter().all(|member| other.contains(member))
     }
 }
 
@@ -209,7 +199,6 @@ mod tests {
         assert!(set.iter().eq(&standard) && (0..300).all(|number| set.contains(&number) == standard.contains(&number)));
         assert_eq!((Digest::of(&set), format!("{set:?}")), (Digest::of(&standard), format!("{standard:?}")));
         let others: OrderedSet<_> = numbers[..100].iter().copied().collect();
-        assert!(others.is_subset(&set) && !set.is_subset(&others));
         assert_eq!(set.difference(&others).count(), set.len() - others.len());
     }
 }

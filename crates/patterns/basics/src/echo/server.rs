@@ -22,11 +22,6 @@ impl Server {
         Self { delivery: config.delivery, bug: config.bug, last_executed: None, executions: 0 }
     }
 
-    /// The last request that was executed since the start.
-    pub fn last_executed(&self) -> Option<(NodeId, RequestId)> {
-        self.last_executed
-    }
-
     /// How many requests were executed since the start.
     pub fn executions(&self) -> u64 {
         self.executions

@@ -1,33 +1,12 @@
 //! How golden conversations speak about the pattern.
 
-use super::{Client, Config, Msg, Op, Server};
-use faultlab_core::actor::{Actor, Node};
-use faultlab_core::engine::NodeId;
-use faultlab_core::sim::script::{Script, Stage};
+use super::{Msg, Op, Server};
+use faultlab_core::actor::Node;
+use faultlab_core::sim::script::Stage;
 
 /// Servers `n1`, `n2`, ... and clients `c1`, `c2`, ...
 #[derive(Clone, Copy, Debug)]
 pub struct RaftStage;
-
-impl RaftStage {
-    /// Plays a conversation between the servers of `config` and two clients.
-    ///
-    /// # Errors
-    /// As [`Script::play`].
-    pub fn play(config: &Config, script: &str) -> Result<String, String> {
-        let servers = || (0..config.nodes).map(NodeId);
-        let server = |id: NodeId| {
-            let actor: Box<dyn Actor<Msg>> = Box::new(Server::new(servers(), config));
-            (format!("n{}", id.0 + 1), actor)
-        };
-        let client = |number: u32| {
-            let actor: Box<dyn Actor<Msg>> = Box::new(Client::new(servers(), config));
-            (format!("c{number}"), actor)
-        };
-        let nodes = servers().map(server).chain((1..=2).map(client));
-        Script::new(Self, nodes).play(script)
-    }
-}
 
 impl Stage<Msg> for RaftStage {
     fn op(&self, text: &str) -> Result<Op, String> {

@@ -2,29 +2,15 @@
 
 use super::checker::Checker;
 use super::client::Client;
-use super::config::Config;
 use super::instance::Instance;
-use super::layout;
 use super::message::{Call, Msg};
 use super::server::Server;
-use super::workload::Load;
 use faultlab_core::actor::Node;
-use faultlab_core::sim::script::{Script, Stage};
+use faultlab_core::sim::script::Stage;
 
 /// Registries `r1`.., instances `i1`.., helpers, and a client `c1`.
 #[derive(Clone, Copy, Debug)]
 pub struct RegistryStage;
-
-impl RegistryStage {
-    /// Plays a conversation in the cluster of `config`, with one client.
-    ///
-    /// # Errors
-    /// As [`Script::play`].
-    pub fn play(config: &Config, script: &str) -> Result<String, String> {
-        let cluster = layout::cluster(config, &Load { clients: 1, ..Load::default() });
-        Script::new(Self, cluster.into_actors()).play(script)
-    }
-}
 
 impl Stage<Msg> for RegistryStage {
     fn op(&self, text: &str) -> Result<Call, String> {

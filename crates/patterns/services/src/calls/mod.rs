@@ -315,11 +315,6 @@ impl<T: Copy> Calls<T> {
         }
     }
 
-    /// An instance has answered.
-    pub fn answered(&mut self, attempt: Attempt, status: Status, ctx: &mut Context<Msg>) {
-        self.replied(attempt, status, Spent::default(), ctx);
-    }
-
     /// A [`Msg::Reply`] has come: an answer, or the news that the connection has failed.
     #[inline]
     pub fn replied(&mut self, attempt: Attempt, status: Status, spent: Spent, ctx: &mut Context<Msg>) {

@@ -189,12 +189,8 @@ impl Route {
         }
     }
 
-    /// The same route with rules by which it leaves out instances, prefers those of a zone, or gives each key to one of them.
-    pub fn choosing(self, outliers: Option<Outliers>, zones: Option<Zones>, by_key: bool) -> Self {
-        self.with_rules(outliers, zones, by_key.then(Choice::ring))
-    }
-
-    /// The same with any rule that chooses. It comes last, when all other policies are set.
+    /// The same route with rules by which it leaves out instances, prefers those of a zone, or chooses one.
+    /// It comes last, when all other policies are set.
     pub(crate) fn with_rules(
         mut self,
         outliers: Option<Outliers>,

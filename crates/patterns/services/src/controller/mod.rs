@@ -317,11 +317,6 @@ impl Controller {
             && !self.known.iter().any(|known| matches!(known, Known::Ready(other) if *other != version))
     }
 
-    /// The instances that callers are told to use.
-    pub fn usable(&self) -> &[u32] {
-        &self.usable
-    }
-
     /// The new version begins, or its canary was watched long enough.
     fn release(&mut self, ctx: &mut Context<Msg>) {
         if self.plan.release.is_none() {

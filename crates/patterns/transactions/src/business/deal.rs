@@ -187,13 +187,6 @@ impl Line {
     }
 }
 
-impl Part {
-    /// Whether the party has nothing to change.
-    pub fn only_looks(&self) -> bool {
-        self.lines.iter().all(|line| line.only_looks())
-    }
-}
-
 impl Deal {
     /// Whether nothing is changed anywhere.
     pub fn only_looks(&self) -> bool {

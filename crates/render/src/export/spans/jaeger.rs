@@ -5,12 +5,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Trace;
 use serde_json::{Map, Value, json};
 
-/// The traces of a part of a run in Jaeger's JSON. The run begins at the first moment of 2020.
-pub fn jaeger(trace: &Trace, part: &Part) -> String {
-    jaeger_at(trace, part, super::BEGIN)
-}
-
-/// The same for a run that began so many nanoseconds after the first moment of 1970.
+/// The traces of a part of a run in Jaeger's JSON. The run began `begin` nanoseconds after 1970 did.
 pub fn jaeger_at(trace: &Trace, part: &Part, begin: u64) -> String {
     let spans = Spans::of(trace, part, begin);
     let services = spans.services();

@@ -23,9 +23,9 @@ mod otlp;
 mod weave;
 mod zipkin;
 
-pub use jaeger::{jaeger, jaeger_at};
-pub use otlp::{otlp, otlp_at};
-pub use zipkin::{zipkin, zipkin_at};
+pub use jaeger::jaeger_at;
+pub use otlp::otlp_at;
+pub use zipkin::zipkin_at;
 
 use super::Part;
 use faultlab_core::engine::digest::Digest;
@@ -33,9 +33,6 @@ use faultlab_core::engine::trace::{NodeInfo, RecordId, Trace};
 use faultlab_core::engine::{NodeId, Span as Length, Time};
 use faultlab_policy::tracing::{TraceContext, with_state};
 use serde_json::{Value, json};
-
-/// Without another date, runs begin at the first moment of 2020, because viewers take the moment zero for none.
-const BEGIN: u64 = 1_577_836_800_000_000_000;
 
 /// Which end of a request a span is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

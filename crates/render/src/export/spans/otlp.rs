@@ -4,12 +4,7 @@ use super::{Part, Side, Spans, lines};
 use faultlab_core::engine::trace::Trace;
 use serde_json::{Value, json};
 
-/// The traces of a part of a run in the JSON of OTLP. The run begins at the first moment of 2020.
-pub fn otlp(trace: &Trace, part: &Part) -> String {
-    otlp_at(trace, part, super::BEGIN)
-}
-
-/// The same for a run that began so many nanoseconds after the first moment of 1970.
+/// The traces of a part of a run in the JSON of OTLP. The run began `begin` nanoseconds after 1970 did.
 pub fn otlp_at(trace: &Trace, part: &Part, begin: u64) -> String {
     let spans = Spans::of(trace, part, begin);
     let services = spans.services();

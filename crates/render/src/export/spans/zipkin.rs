@@ -6,12 +6,7 @@ use super::{Headers, Part, Side, Spans, lines, text};
 use faultlab_core::engine::trace::Trace;
 use serde_json::{Map, Value, json};
 
-/// The traces of a part of a run in Zipkin's JSON. The run begins at the first moment of 2020.
-pub fn zipkin(trace: &Trace, part: &Part) -> String {
-    zipkin_at(trace, part, super::BEGIN)
-}
-
-/// The same for a run that began so many nanoseconds after the first moment of 1970.
+/// The traces of a part of a run in Zipkin's JSON. The run began `begin` nanoseconds after 1970 did.
 pub fn zipkin_at(trace: &Trace, part: &Part, begin: u64) -> String {
     let spans = Spans::of(trace, part, begin);
     let services = spans.services();

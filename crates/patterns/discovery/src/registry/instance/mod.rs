@@ -151,11 +151,6 @@ impl Instance {
         !self.hangs && !matches!(self.phase, Phase::Starting | Phase::Away)
     }
 
-    /// Since when it has known that it is listed, if it is.
-    pub fn listed_since(&self) -> Option<LocalTime> {
-        self.listed_since.filter(|_| self.phase == Phase::Listed)
-    }
-
     /// What a registry has promised it last.
     pub fn promise(&self) -> Option<Promise> {
         self.promise

@@ -114,12 +114,6 @@ export class Model {
     return this.run.id[low] === id ? low : NONE;
   }
 
-  /** The row of an event that comes with a violation: what was handled when it was seen. */
-  eventOfViolation(row) {
-    const cause = this.run.cause[row];
-    return cause === NONE ? row : this.begins[cause];
-  }
-
   /** Whether a node crashed after a moment and up to a row. */
   crashedSince(node, since, row) {
     return this.lanes[node].down.some((down) => down.from > since && down.from <= this.run.time[row]);
