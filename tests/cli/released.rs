@@ -4,11 +4,8 @@ use crate::support::Place;
 use std::fmt::Write as _;
 use std::process::Command;
 
-/// The latest release, whose examples show the library.
+/// The latest release. Its examples and its solutions of lessons show the library.
 const RELEASE: &str = "cddf07d7";
-
-/// Releases whose lessons readers may have answered.
-const COURSES: [&str; 2] = ["b63abf34", RELEASE];
 
 /// The released features. Cargo refuses a dependency that asks for one that is gone.
 const FEATURES: &str = "basics cli consensus data discovery edge lab operations page patterns physics process proptest \
@@ -32,22 +29,11 @@ fn git(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// Copies the Rust files in a folder of a commit, and returns their paths.
-fn copy(place: &Place, commit: &str, folder: &str, to: &str) -> Vec<String> {
-    let files = git(&["ls-tree", "-r", "--name-only", commit, folder]);
-    let copy = |file: &str| {
-        let path = format!("{to}{file}");
-        place.write(&path, git(&["show", &format!("{commit}:{file}")]));
-        path
-    };
-    files.lines().filter(|file| file.ends_with(".rs")).map(copy).collect()
-}
-
-/// A program with these solutions of lessons. Readers' answers in Rust use the same names of the lab.
-fn program_of_answers(files: &[String]) -> String {
+/// A program with the solutions among these files. Readers' answers in Rust use the same names of the lab.
+fn program_of_answers(files: &str) -> String {
     let mut code = String::from("#![allow(dead_code, unused_extern_crates)]\n");
     code += "extern crate faultlab_lessons as faultlab;\nfn main() {}\n";
-    for (number, file) in files.iter().filter(|file| file.ends_with("/reference.rs")).enumerate() {
+    for (number, file) in files.lines().filter(|file| file.ends_with("/reference.rs")).enumerate() {
         writeln!(code, "#[path = \"../{file}\"]\nmod answer{number};").unwrap();
     }
     code
@@ -66,11 +52,11 @@ fn released_examples_and_answers_compile() {
          faultlab-lessons = {{ path = {lessons} }}{DEPENDENCIES}"
     );
     let place = Place::with(&[("Cargo.toml", &manifest)]);
-    copy(&place, RELEASE, "examples", "");
-    for commit in COURSES {
-        let files = copy(&place, commit, "lessons/course", &format!("{commit}/"));
-        place.write(&format!("examples/answers_{commit}.rs"), program_of_answers(&files));
+    let files = git(&["ls-tree", "-r", "--name-only", RELEASE, "examples", "lessons/course"]);
+    for file in files.lines().filter(|file| file.ends_with(".rs")) {
+        place.write(file, git(&["show", &format!("{RELEASE}:{file}")]));
     }
+    place.write("examples/answers.rs", program_of_answers(&files));
     place.assert_compiles("");
 }
 

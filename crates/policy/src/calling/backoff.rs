@@ -85,12 +85,6 @@ impl Backoff {
         between(least, most, rng)
     }
 
-    /// How long to wait after a retry that had waited for `last`: anything from the first wait to three times the last
-    /// one. Jitter and factor do not matter here. This is the "decorrelated jitter" of AWS; begin with `Span::ZERO`.
-    pub fn decorrelated(&self, last: Span, rng: &mut dyn Choices) -> Span {
-        between(self.first, last.times(3).max(self.first), rng).min(self.most)
-    }
-
     fn without_jitter(&self, retry: u32) -> Span {
         // With 32 binary digits behind the point, so that a factor of 1.6 also makes a nanosecond grow.
         let most = u128::from(self.most.as_nanos()) << 32;
@@ -149,19 +143,6 @@ mod tests {
     }
 
     #[test]
-    fn decorrelated_waits_stay_between_the_first_and_the_longest() {
-        let mut rng = Stream::new(1, Domain::Node, 0);
-        let (first, most) = (Span::from_millis(10), Span::from_millis(500));
-        let backoff = Backoff::exponential(first, most);
-        let mut last = Span::ZERO;
-        for _ in 0..1_000 {
-            let wait = backoff.decorrelated(last, &mut rng);
-            assert!(first <= wait && wait <= most && wait <= last.times(3).max(first));
-            last = wait;
-        }
-    }
-
-    #[test]
     fn extremes_neither_panic_nor_overflow() {
         let mut rng = Stream::new(1, Domain::Node, 0);
         for first in [0, 1, u64::MAX].map(Span::from_nanos) {
@@ -170,7 +151,6 @@ mod tests {
             backoff.after(u32::MAX, &mut rng);
             backoff.after(0, &mut rng);
             backoff.with_factor(u32::MAX).after(u32::MAX, &mut rng);
-            backoff.decorrelated(Span::MAX, &mut rng);
         }
     }
 }

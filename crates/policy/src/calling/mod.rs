@@ -3,8 +3,8 @@
 //! | question | policies |
 //! |---|---|
 //! | Which instance? | [`Balancer`], [`WeightedRoundRobin`] |
-//! | Which instance for this key? | [`Ring`], [`Rendezvous`], [`Maglev`], [`jump`](hashing::jump) |
-//! | Which instances at all? | [`Outliers`], [`Zones`], [`subset`] |
+//! | Which instance for this key? | [`Ring`], [`Maglev`] |
+//! | Which instances at all? | [`Outliers`], [`Zones`] |
 //! | Whether to ask? | [`Breaker`], [`Throttle`], [`GoZeroBreaker`] |
 //! | Whether to ask again? | [`Budget`], [`RetriesAtOnce`], [`RetryThrottle`] |
 //! | How long to wait before? | [`Backoff`] |
@@ -59,7 +59,6 @@ pub mod ewma;
 pub mod hashing;
 pub mod outlier;
 mod rates;
-pub mod subset;
 pub mod throttle;
 pub mod weighted;
 pub mod window;
@@ -72,7 +71,7 @@ pub use breaker::{Breaker, State};
 pub use budget::Budget;
 pub use deadlines::Deadlines;
 pub use ewma::Ewma;
-pub use hashing::{Maglev, Rendezvous, Ring};
+pub use hashing::{Maglev, Ring};
 pub use outlier::{Ejection, Outliers};
 pub use rates::{Rates, Recent};
 pub use throttle::{GoZeroBreaker, RetryThrottle, Throttle};

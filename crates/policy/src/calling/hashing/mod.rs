@@ -1,13 +1,11 @@
 //! Which instance a key belongs to: by hash, so that all clients agree without asking anyone.
 //!
 //! Caches and sessions want the same key at the same instance every time. `hash(key) % instances` does that until an
-//! instance comes or goes, when nearly all keys move. These four move few:
+//! instance comes or goes, when nearly all keys move. These two move few:
 //!
 //! | | moves if one of N instances goes | shares of the keys | finding one | weights |
 //! |---|---|---|---|---|
 //! | [`Ring`] | only its own keys | uneven: ± 1/√points | a binary search | yes |
-//! | [`Rendezvous`] | only its own keys | even | a hash of each instance | yes |
-//! | [`jump`] | only its own keys, and only the last may go | even | ln N steps, no memory | no |
 //! | [`Maglev`] | its own keys and a few others | even to one slot | one look into a table | yes |
 //!
 //! Even shares of the *keys* are not even shares of the *requests*: one key may be asked for a thousand times as often
@@ -15,14 +13,10 @@
 //!
 //! Keys are numbers of 64 bits, and any will do: they are mixed before use. [`key`] makes one of a name.
 
-mod jump;
 mod maglev;
-mod rendezvous;
 mod ring;
 
-pub use jump::jump;
 pub use maglev::Maglev;
-pub use rendezvous::Rendezvous;
 pub use ring::Ring;
 
 use faultlab_core::engine::digest::Digest;
