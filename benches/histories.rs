@@ -5,11 +5,13 @@
 
 #![allow(clippy::disallowed_types, reason = "a bench looks at the clock on the wall")]
 
+#[path = "../crates/history/src/tests/sample.rs"]
+mod sample;
+
 use faultlab::check::Verdict;
 use faultlab::check::history::{Datum, Event, EventKind, History, Recorder};
 use faultlab::check::judgement::{Request, Subject};
 use faultlab::check::linearizability::{Limits, Linearizability, check};
-use faultlab::check::models::sample::Sample;
 use faultlab::check::models::{
     Model, cas_register::CasRegister, counter::Counter, key_value::KeyValue, list::List, lock::Lock, queue::Queue,
     register::Register, set::Set,
@@ -17,6 +19,7 @@ use faultlab::check::models::{
 use faultlab::check::transactions::generate::{self, Engine, Settings};
 use faultlab::check::transactions::{self, Workload};
 use faultlab::engine::trace::Outcome;
+use sample::Sample;
 use std::path::PathBuf;
 use std::time::Instant;
 

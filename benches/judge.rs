@@ -4,12 +4,16 @@
 //! ones are legal histories of one register, judged only. The group `ways` judges the same histories by the plain search
 //! and by the way made for the object, so that one run gives the ratio.
 
+#[path = "../crates/history/src/tests/sample.rs"]
+mod sample;
+
 use criterion::{Criterion, criterion_group, criterion_main};
 use faultlab::check::Verdict;
 use faultlab::check::history::History;
 use faultlab::check::judgement::{Request, Subject};
 use faultlab::check::linearizability::{Found, Limits, Linearizability, check, search};
-use faultlab::check::models::{Model, list::List, queue::Queue, reading::parts, register::Register, sample::Sample};
+use faultlab::check::models::{Model, list::List, queue::Queue, reading::parts, register::Register};
+use sample::Sample;
 use std::hint::black_box;
 use std::path::PathBuf;
 

@@ -18,3 +18,10 @@ mod verdict;
 pub mod workloads;
 
 pub use verdict::Verdict;
+
+// Other crates' tests and the benches share `sample`, so it names this crate as they do.
+#[cfg(test)]
+extern crate self as faultlab_history;
+#[cfg(test)]
+#[path = "tests/sample.rs"]
+mod sample;

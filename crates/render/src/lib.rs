@@ -14,9 +14,12 @@ pub mod explorer;
 #[cfg(feature = "charts")]
 pub mod export;
 #[cfg(test)]
-#[path = "../../report/src/fixture.rs"]
+#[path = "../../report/src/tests/fixture.rs"]
 mod fixture;
 mod graph;
 pub mod history_page;
 mod html;
+#[cfg(all(test, feature = "charts"))]
+#[path = "../../history/src/tests/sample.rs"]
+mod sample;
 pub mod text;

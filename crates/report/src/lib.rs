@@ -18,6 +18,7 @@ pub mod diff;
 pub mod drawing;
 pub mod failure;
 #[cfg(test)]
+#[path = "tests/fixture.rs"]
 mod fixture;
 pub mod graph;
 #[doc(hidden)]

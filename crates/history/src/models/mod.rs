@@ -21,7 +21,6 @@ pub mod mutex;
 pub mod queue;
 pub mod reading;
 pub mod register;
-pub mod sample;
 pub mod set;
 pub mod starting;
 #[cfg(test)]

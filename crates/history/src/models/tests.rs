@@ -4,12 +4,12 @@ use super::Model;
 use super::multi_register::MultiRegister;
 use super::mutex::{Mutex, OwnerMutex, ReentrantMutex};
 use super::reading::parts;
-use super::sample::Sample;
 use super::unordered_queue::UnorderedQueue;
 use crate::Verdict;
 use crate::history::{Datum, History};
 use crate::judgement::{Consistency, Judgement, MODELS, Request, Subject, assess, linearizable};
 use crate::linearizability::{Call, Limits, NEVER};
+use crate::sample::Sample;
 
 /// Judges lines such as `1 invoke write 5`, apart by semicolons.
 fn judge(model: &str, consistency: Consistency, script: &str) -> Judgement {

@@ -3,13 +3,13 @@
 use super::picture::{Anchor, Picture, Shape};
 use super::*;
 use crate::fixture::Fabric;
+use crate::sample::Sample;
 use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, RecordKind};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_history::history::Moment;
 use faultlab_history::judgement::{Consistency, Request, Subject};
 use faultlab_history::models::Model;
 use faultlab_history::models::register::Register;
-use faultlab_history::models::sample::Sample;
 use faultlab_history::transactions::generate::{self, Engine, Settings};
 use faultlab_history::transactions::{Workload, edn, judge_edn};
 

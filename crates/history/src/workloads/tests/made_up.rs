@@ -4,8 +4,8 @@ use super::Verdict::{Fail, Pass};
 use super::{Verdict, history};
 use crate::history::History;
 use crate::linearizability::Limits;
-use crate::models::sample::Sample;
 use crate::models::unordered_queue::UnorderedQueue;
+use crate::sample::Sample;
 use crate::workloads::{final_sum, growing_set, log, queues};
 use faultlab_core::engine::random::{Domain, Stream};
 

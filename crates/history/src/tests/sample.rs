@@ -3,26 +3,27 @@
 //! A legal history is made as one comes about: clients ask, at some moment between question and answer the object does
 //! it, the client is told. So it is linearizable by construction. Changing one answer or one question of it usually
 //! breaks that, and sometimes does not, which is why such histories are held against a checker that tries everything.
+#![allow(dead_code, reason = "the tests and benches that share it each use a part")]
 
-use super::{Asked, Model};
-use crate::history::{Datum, Event, EventKind, History, Recorder};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::trace::Outcome;
+use faultlab_history::history::{Datum, Event, EventKind, History, Recorder};
+use faultlab_history::models::{Asked, Model};
 
 /// What kind of history to make up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Sample {
+pub(crate) struct Sample {
     /// How many clients ask at a time.
-    pub clients: u32,
+    pub(crate) clients: u32,
     /// How many operations there are.
-    pub operations: u32,
+    pub(crate) operations: u32,
     /// How many of a hundred have an unknown outcome.
-    pub unknown: u32,
+    pub(crate) unknown: u32,
     /// Over how many keys they are spread; none if zero.
-    pub keys: u32,
+    pub(crate) keys: u32,
     /// Whether every write writes a value of its own, and every value comes into a collection once.
-    pub distinct: bool,
+    pub(crate) distinct: bool,
 }
 
 /// The argument of the operation with this number, if every value is to be put in only once. What asks for a value asks for
@@ -56,7 +57,7 @@ enum Client {
 
 impl Sample {
     /// A legal history.
-    pub fn legal<M: Model>(&self, model: &M, seed: u64) -> History {
+    pub(crate) fn legal<M: Model>(&self, model: &M, seed: u64) -> History {
         let mut rng = Stream::new(seed, Domain::Client, 0);
         let mut states = vec![model.initial(); self.keys.max(1) as usize];
         let mut clients: Vec<Client> = (0..self.clients).map(|_| Client::Idle).collect();
@@ -116,7 +117,7 @@ impl Sample {
     }
 
     /// A legal history with one answer or one question changed.
-    pub fn mutated<M: Model>(&self, model: &M, seed: u64) -> History {
+    pub(crate) fn mutated<M: Model>(&self, model: &M, seed: u64) -> History {
         let mut history = self.legal(model, seed);
         let mut rng = Stream::new(seed, Domain::Client, 1);
         let other = self.legal(model, seed ^ 0x5bd1_e995);
