@@ -907,7 +907,11 @@ fn no_part_of_a_password_a_path_or_an_address_is_written() {
     let spring = "spring: {application: {name: shop}, data: {redis: {url: 'redis://hunter:hunter?a=hunter@cache'}}}\n\
                   tenants: {'hunter@example.com': {timeout: 3}}\n";
     let nginx = "http { server { location /hunter { proxy_pass http://unix:/run/shop.sock:/hunter; } } }";
-    for (file, text) in [("application.yml", spring), ("nginx.conf", nginx)] {
+    let spans = r#"[[{"traceId":"1","id":"1","name":"get","kind":"SERVER","timestamp":1,"duration":9,
+        "localEndpoint":{"serviceName":"shop"}},{"traceId":"1","id":"2","parentId":"1","name":"get","kind":"CLIENT",
+        "timestamp":2,"duration":5,"localEndpoint":{"serviceName":"shop"},
+        "tags":{"db.system":"redis","peer.service":"redis://:hunter@cache:6379/0"}}]]"#;
+    for (file, text) in [("application.yml", spring), ("nginx.conf", nginx), ("zipkin.json", spans)] {
         let scenario = super::imported(file, text);
         assert!(!scenario.contains("hunter"), "{scenario}");
     }

@@ -30,7 +30,7 @@ impl Tags<'_> {
     /// What a span of a `caller` called: a service, a database or a queue by its name, its host or its product.
     pub(super) fn peer(&self, caller: &Party) -> Option<Party> {
         if let Some(name) = self.first(&["peer.service"]) {
-            return Some(self.peer_named(name, "", caller));
+            return Some(self.peer_named(name, "", caller)).filter(|peer| !peer.name.is_empty());
         }
         // All functions of a region have one host.
         if let Some(function) = self.first(&["faas.invoked_name"]) {
@@ -59,6 +59,11 @@ impl Tags<'_> {
 
     /// The same if a tracer has given it a name, and perhaps an IP address. It often names each database after its product.
     pub(super) fn peer_named(&self, name: &str, number: &str, caller: &Party) -> Party {
+        // A connection string in place of a name may have a password, and only its host is known to be a name.
+        if name.contains(['@', '=']) || name.contains("://") {
+            let own = name.split("://").nth(1).map(host).filter(|host| !host.is_empty());
+            return self.with_product(party_at(self.host().or(own).unwrap_or(number), caller));
+        }
         let mut peer = party_at(self.host().unwrap_or(number), caller);
         // The name may be that of one database among several on a server.
         let is_of_database = self.is_query() && store(name).is_none();
