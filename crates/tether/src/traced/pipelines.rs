@@ -1,7 +1,7 @@
 //! The failures that the pipelines of a shell hide.
 //!
-//! The status of `audit | tee log` is that of `tee`. `set -o pipefail` would help only in our own scripts, and Debian's `sh` lacks it.
-//! So the tracer follows the pipes between the children of any shell.
+//! The status of `audit | tee log` is that of `tee`. `set -o pipefail` would not reach the user's own scripts, Debian's `sh` lacks it,
+//! and it fails a script for a `grep` that finds nothing. So the tracer follows the pipes that any shell connects.
 
 use super::Tracer;
 use super::termination::is_shell;
@@ -9,71 +9,78 @@ use super::thread::Thread;
 use nix::unistd::Pid;
 use std::collections::BTreeMap;
 
-/// The inode of a pipe.
-type Pipe = u64;
-
-/// A program that a shell has started.
+/// A part of a pipeline: a program, or a copy of the shell.
+#[derive(Default)]
 struct Command {
-    name: String,
-    input: Option<Pipe>,
-    output: Option<Pipe>,
-    /// How it has failed, if it has.
+    program: Option<String>,
+    /// The inodes of the pipes from which it reads, and to which it writes.
+    input: Option<u64>,
+    output: Option<u64>,
     failure: Option<String>,
 }
 
 #[derive(Default)]
 pub(super) struct Pipelines {
     running: BTreeMap<Pid, Command>,
-    /// The last command that has ended for each pipe to which it wrote.
-    writers: BTreeMap<Pipe, Command>,
-    /// For each command that has succeeded and wrote to no pipe: the pipe that it read.
-    ends: Vec<Option<Pipe>>,
+    ended: Vec<Command>,
+    /// Whether a program has run outside a pipeline.
+    has_other_command: bool,
 }
 
 impl Pipelines {
-    /// A command has ended. One that dies of `SIGPIPE` has only lost its reader, and `SIGTERM` has told it to stop.
+    /// A process has ended. One that dies of `SIGPIPE` has only lost its reader, and `SIGTERM` has told it to stop.
     pub(super) fn end(&mut self, id: Pid, how: &str) {
-        let Some(mut command) = self.running.remove(&id) else { return };
         let has_failed = !["exit status: 0", "signal: SIGPIPE", "signal: SIGTERM"].contains(&how);
-        command.failure = has_failed.then(|| how.into());
-        match command.output {
-            Some(pipe) => drop(self.writers.insert(pipe, command)),
-            None => self.ends.push(command.input.filter(|_| !has_failed)),
-        }
+        let failure = has_failed.then(|| how.into());
+        self.ended.extend(self.running.remove(&id).map(|command| Command { failure, ..command }));
     }
 
-    /// Takes the commands that lead into a pipe, and returns the first of them that has failed.
-    fn failure_before(&mut self, mut pipe: Option<Pipe>) -> Option<(String, String)> {
-        let mut first = None;
-        while let Some(Command { name, input, failure, .. }) = pipe.and_then(|pipe| self.writers.remove(&pipe)) {
-            first = failure.map(|how| (name, how)).or(first);
-            pipe = input;
-        }
-        first
+    /// The first command that has failed although the last one of its pipeline has not.
+    fn hidden(&self) -> Option<&Command> {
+        let next = |pipe: Option<u64>| self.ended.iter().find(|other| pipe.is_some() && other.input == pipe);
+        let is_hidden = |command: &&Command| {
+            let behind = std::iter::successors(next(command.output), |other| next(other.output)).take(self.ended.len());
+            behind.last().is_some_and(|last| last.failure.is_none())
+        };
+        self.ended.iter().filter(|command| command.failure.is_some()).find(is_hidden)
     }
 }
 
 impl Tracer {
-    /// A process has executed a program. Its streams are read now, since many programs close them before they end.
-    pub(super) fn note_command(&mut self, thread: &Thread) {
-        let parent = self.processes.get(&thread.process).and_then(|process| process.parent);
-        if self.machine.fails_with_pipelines && parent.is_some_and(is_shell) {
-            let [input, output] = [0, 1].map(|descriptor| self.descriptors.own_pipe(thread, descriptor));
-            let name = std::fs::read_to_string(format!("/proc/{}/comm", thread.process)).unwrap_or_default();
-            let command = Command { name: name.trim().into(), input, output, failure: None };
-            self.pipelines.running.insert(thread.process, command);
+    /// A thread is about to give a descriptor another number. A shell connects a pipeline in this way.
+    pub(super) fn note_redirection(&mut self, thread: &Thread, from: u32, to: u32) {
+        if self.machine.fails_with_pipelines
+            && to <= 1
+            && is_shell(thread.process)
+            && let Some(pipe) = self.descriptors.own_pipe(thread, from)
+        {
+            let command = self.pipelines.running.entry(thread.process).or_default();
+            if to == 0 { &mut command.input } else { &mut command.output }.get_or_insert(pipe);
         }
     }
 
-    /// How a program has ended that claims to have succeeded. The failure of its last pipeline is its own. It may have expected
-    /// that of an earlier one.
-    pub(super) fn hidden_failure(&mut self) -> Option<String> {
-        let mut ends = std::mem::take(&mut self.pipelines.ends).into_iter().rev();
-        if let Some((_, how)) = self.pipelines.failure_before(ends.next()?) {
-            return Some(how);
+    /// A process has executed a program.
+    pub(super) fn note_program(&mut self, process: Pid) {
+        match self.pipelines.running.get_mut(&process) {
+            Some(command) => command.program = std::fs::read_to_string(format!("/proc/{process}/comm")).ok(),
+            None if self.machine.fails_with_pipelines => self.pipelines.has_other_command |= !is_shell(process),
+            None => {}
         }
-        let (name, how) = ends.find_map(|pipe| self.pipelines.failure_before(pipe))?;
-        self.doubt(format!("ran `{name}`, which failed ({how}), and a pipe hid that; remove the pipe, or let that command succeed if its failure is expected"));
+    }
+
+    /// How a program has ended that claims to have succeeded. If it is nothing but one pipeline, the first command is the check.
+    /// A longer script may have expected a failure, so there one is only a doubt.
+    pub(super) fn hidden_failure(&mut self) -> Option<String> {
+        let Command { program, input, failure, .. } = self.pipelines.hidden()?;
+        let first_commands = self.pipelines.ended.iter().filter(|command| command.input.is_none()).count();
+        if input.is_none() && first_commands == 1 && !self.pipelines.has_other_command {
+            return failure.clone();
+        }
+        let (program, how) = (program.as_deref().unwrap_or("sh").trim(), failure.as_ref()?);
+        let cure = format!("remove the pipe, or write `{{ {program} .. || true; }} |` if that is expected");
+        self.doubt(format!(
+            "succeeded, but `{program}` failed ({how}) before a pipe, which may have hidden that; {cure}"
+        ));
         None
     }
 }

@@ -130,7 +130,7 @@ impl Tracer {
                 *thread = Thread::new(thread.process, thread.process)?;
                 self.release(thread.id);
                 self.timers.iter_mut().for_each(|timer| timer.end_with_program(thread.id));
-                self.note_command(thread);
+                self.note_program(thread.process);
                 self.equip(thread)
             }
             _ => self.on_child(thread, event),

@@ -140,6 +140,9 @@ pub(super) fn close(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         (libc::SYS_close_range, _) => None,
         (libc::SYS_close, [descriptor, ..]) | (_, [_, descriptor, ..]) => Some(descriptor as u32),
     };
+    if let (libc::SYS_dup2 | libc::SYS_dup3, Some(to)) = (thread.call(), closed) {
+        tracer.note_redirection(thread, thread.descriptor(), to);
+    }
     // A Unix socket may have descriptors in its queue.
     tracer.network.may_have_closed |= thread.call() != libc::SYS_close
         || matches!(tracer.descriptors.target(thread), Target::Socket(_) | Target::Channel(Channel::Unix));
