@@ -190,6 +190,7 @@ impl Answers {
             let lacks = [
                 (Doubt::FaultsUntested, self.served.lack(self.kind, world)),
                 (Doubt::WorkloadUntested, recovery::outage(history, world)),
+                (Doubt::WorkloadUntested, recovery::silence(world)),
                 (Doubt::WorkloadUntested, evidence::in_answers(self.kind, history, self.directory)),
             ];
             for (doubt, lack) in lacks.into_iter().filter_map(|(doubt, lack)| Some((doubt, lack?))) {

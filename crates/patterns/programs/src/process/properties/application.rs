@@ -73,7 +73,9 @@ impl Application {
             return Some(format!("the test never began, because {}", why_unready(world, *awaited, "run longer")));
         }
         if !remote.life.has_begun() {
-            return Some(format!("the test never began, because the services were not ready before `until`; {SPARE}"));
+            return Some(format!(
+                "the test never began, because the services were not ready before `until`; run longer, or {SPARE}"
+            ));
         }
         if !requests.has_success() {
             let address = address_of_some_service(session);

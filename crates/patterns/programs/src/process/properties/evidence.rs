@@ -2,7 +2,7 @@
 
 use super::super::SERVER_MESSAGES;
 use super::super::message::{Directory, Msg};
-use super::super::workload::{Client, Function, Kind};
+use super::super::workload::{Function, Kind};
 use super::origins::{Event, events, pairs};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -165,7 +165,7 @@ fn redelivery(history: &History) -> Option<Lack> {
 }
 
 pub(super) fn asked_servers(world: &World<Msg>) -> OrderedSet<NodeId> {
-    world.ids().filter_map(|node| Some(world.actor::<Client>(node)?.server)).collect()
+    super::clients(world).map(|client| client.server).collect()
 }
 
 /// Why the partitions of a run have shown nothing.

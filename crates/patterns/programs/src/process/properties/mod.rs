@@ -113,6 +113,10 @@ fn programs(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
     world.ids().filter_map(|node| Some((node, world.actor::<Remote>(node)?)))
 }
 
+fn clients(world: &World<Msg>) -> impl Iterator<Item = &Client> {
+    world.ids().filter_map(|node| world.actor::<Client>(node))
+}
+
 fn services(world: &World<Msg>) -> impl Iterator<Item = (NodeId, &Remote)> {
     programs(world).filter(|(_, remote)| remote.job.is_service())
 }

@@ -3,10 +3,10 @@
 use super::super::machines::Job;
 use super::super::message::Msg;
 use super::super::node::{Phase, Session};
-use super::super::workload::{Answer, Client, Event, Kind};
+use super::super::workload::{Answer, Event, Kind};
 use super::application::{is_endless, remotes, silence};
 use super::requests::Requests;
-use super::{crash, programs, seat, starting_since};
+use super::{clients, crash, programs, runs, seat, starting_since};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -18,7 +18,7 @@ const BOUND: Span = Span::from_secs(60);
 /// A run goes on in steps of this length, which grow so that a hopeless one is not looked at hundreds of times.
 const FIRST_STEP: Span = Span::from_secs(1);
 
-const UNSERVED: &str = "has yet to see its requests succeed";
+const UNSERVED: &str = "has yet to serve new requests";
 
 /// For how much longer the run goes on.
 pub(in super::super) fn overtime(world: &mut World<Msg>) -> Option<Span> {
@@ -44,7 +44,7 @@ fn awaited(world: &World<Msg>, session: &Session) -> Option<(NodeId, &'static st
     let is_calm = world.fault_free_since().is_some();
     let starting = programs(world).find(|(_, it)| it.job.listens() && starting_since(world, it).is_some());
     let checking = remotes(world, Job::Finally).find(|(_, check)| check.life.phase != Phase::Over);
-    let reading = world.ids().find(|node| is_calm && world.actor::<Client>(*node).is_some_and(Client::is_awaited));
+    let reading = clients(world).find(|client| is_calm && client.is_awaited());
     let mut tests = remotes(world, Job::Test).filter(|(_, test)| test.life.phase == Phase::Running);
     let testing = || {
         let is_stuck = || {
@@ -56,23 +56,25 @@ fn awaited(world: &World<Msg>, session: &Session) -> Option<(NodeId, &'static st
     starting
         .map(|(node, _)| (node, "is not ready"))
         .or(checking.map(|(node, _)| (node, "has not ended")))
-        .or(reading.map(|node| (node, "waits for its last answers")))
+        .or(reading.map(|client| (client.server, "has yet to answer its last requests")))
         .or_else(testing)
         .or_else(|| Some((unserved(world, session).filter(|_| is_calm)?, UNSERVED)))
 }
 
-/// The first client, if no request has succeeded since the last fault, or some kind of request never has.
+/// A server that has left its last request unanswered. Or else the first, if no request has succeeded since the last fault, or some
+/// kind of request never has.
 fn unserved(world: &World<Msg>, session: &Session) -> Option<NodeId> {
-    let clients = || world.ids().filter_map(|node| Some((node, world.actor::<Client>(node)?)));
     let mut has_succeeded = OrderedMap::new();
-    for pair in clients().flat_map(|(_, client)| client.events.windows(2)) {
+    for pair in clients(world).flat_map(|client| client.events.windows(2)) {
         if let [Event::Begun(op), Event::Ended(answer)] = pair {
             *has_succeeded.entry(op.function.name()).or_insert(false) |= matches!(answer, Answer::Ok(_));
         }
     }
     let healed = world.last_fault_change().map(Time::as_nanos);
-    let is_served = clients().any(|(_, client)| client.served_at >= healed) && has_succeeded.values().all(|has| *has);
+    let is_served = clients(world).any(|client| client.served_at >= healed) && has_succeeded.values().all(|has| *has);
     // The last reads of these take what they read, so no request may follow them.
     let is_drained = matches!(session.plan.load.kind, Kind::Kafka | Kind::JobQueue);
-    clients().next().map(|(node, _)| node).filter(|_| !is_served && !is_drained && !session.plan.has_operations)
+    let silent = clients(world).find(|client| client.unanswered_at.is_some() && runs(world, client.server));
+    let client = silent.or(clients(world).next().filter(|_| !is_served))?;
+    (!is_drained && !session.plan.has_operations).then_some(client.server)
 }

@@ -60,6 +60,15 @@ pub(in super::super) fn runs(world: &World<Msg>, node: NodeId) -> bool {
     world.is_up(node) && world.actor::<Remote>(node).is_none_or(|remote| remote.life.phase == Phase::Running)
 }
 
+/// A server that runs, and has not answered the last request of its client although the faults were over.
+pub(super) fn silence(world: &World<Msg>) -> Option<Lack> {
+    let calm = world.fault_free_since()?.as_nanos();
+    let client = super::clients(world).find(|it| it.unanswered_at >= Some(calm) && runs(world, it.server))?;
+    let text =
+        format!("{} did not answer its last request, without any fault; see why in its log", world.name(client.server));
+    Some(Lack { text, is_decisive: true })
+}
+
 /// The last requests of a run, if they have all failed without a fault. If only those of one kind have, that is not decisive: a server
 /// that has become a replica is right to refuse writes.
 pub(super) fn outage(history: &History, world: &World<Msg>) -> Option<Lack> {

@@ -114,7 +114,7 @@ fn parse(text: &str) -> Option<Result<Statement, Unreadable>> {
         word.split(['"', '\\']).next().unwrap_or_default().trim_end_matches('\'')
     };
     let (verb, name, value) = (word().to_lowercase(), word().to_owned(), word().to_lowercase());
-    let (kind, holds) = match (verb.as_str(), value.trim_end_matches([':', ',', '\''])) {
+    let (kind, holds) = match (verb.as_str(), value.trim_end_matches(|it: char| !it.is_alphanumeric())) {
         ("always", "true") => (Kind::Always, true),
         ("always", "false") => (Kind::Always, false),
         ("sometimes", value) => (Kind::Sometimes, value != "false"),

@@ -63,6 +63,8 @@ pub(in super::super) struct Client {
     pub(in super::super) stray: Option<(NodeId, Msg)>,
     /// When it last had a success, by its steady clock.
     pub(in super::super) served_at: Option<u64>,
+    /// When it made its last request, if that has timed out.
+    pub(in super::super) unanswered_at: Option<u64>,
     seat: Seat,
 }
 
@@ -88,13 +90,14 @@ impl Client {
             events: Vec::new(),
             stray: None,
             served_at: None,
+            unanswered_at: None,
             seat,
         }
     }
 
     /// Whether the verdict depends on an answer that it has yet to get.
     pub(in super::super) fn is_awaited(&self) -> bool {
-        !self.is_finished || self.kind == Kind::Echo && self.open.is_some()
+        !self.is_finished || self.open.is_some()
     }
 
     /// Begins the next operation, unless one is open.
@@ -221,6 +224,7 @@ impl Actor<Msg> for Client {
         let id = body.get("in_reply_to").and_then(Datum::int);
         if let Some((op, purpose)) = self.open.take_if(|_| id == Some(self.id)) {
             ctx.disarm(Timer::Timeout);
+            self.unanswered_at = None;
             let audience = Audience::of(self.kind, self.contact != self.server);
             self.end(&op, purpose, op.answer(self.kind, &body, audience), ctx);
             self.proceed(ctx);
@@ -244,6 +248,7 @@ impl Actor<Msg> for Client {
         } else if let Some((op, purpose)) = self.open.take() {
             ctx.count(TIMEOUTS, 1);
             self.given_up.insert(self.id);
+            self.unanswered_at = Some(ctx.steady().as_nanos().saturating_sub(self.timeout.as_nanos()));
             self.end(&op, purpose, op.timed_out(), ctx);
         }
         self.proceed(ctx);
