@@ -457,12 +457,16 @@ fn a_test_states_what_must_hold_in_four_ways() {
 fn the_exit_status_of_a_test_is_its_verdict_and_no_pipe_hides_it() {
     for (test, code, message) in [
         ("APP say 'a.py::test_state[FAILED] PASSED' 'AssertionError: handled' '1 skipped'", PASSED, "test-succeeds"),
-        ("APP say done; APP absent 2>&1 | tee log", VIOLATED, "(exit status: 1): KeyError"),
-        ("APP say done; echo x | APP absent 2>&1 | cat | tail -n 9", VIOLATED, "KeyError"),
-        (r#"sh -c '"$@" say done; "$@" absent | cat >log' sh APP"#, VIOLATED, "KeyError"),
-        ("APP absent | cat; APP say done", UNKNOWN, "a pipe hid that"),
+        ("APP absent 2>&1 | tee log", VIOLATED, "(exit status: 1): KeyError"),
+        ("APP absent 2>&1 >report | cat | tail -n 9", VIOLATED, "KeyError"),
+        (r#"bash -c '"$@" absent | cat >log' bash APP"#, VIOLATED, "KeyError"),
+        ("APP say done; echo x | APP absent | cat", UNKNOWN, "before a pipe"),
+        ("{ APP say done; exit 1; } | tee log", UNKNOWN, "before a pipe"),
+        ("APP say done; last=$(APP absent | tail -n 1)", UNKNOWN, "before a pipe"),
+        ("APP say done; cat absent | tail || true", UNKNOWN, "`cat` failed"),
+        ("APP say done; { cat absent || true; } | tail", PASSED, "test-succeeds"),
         ("APP say done | cat; yes | head -n 1", PASSED, "test-succeeds"),
-        ("APP say done; test $(echo a | grep b | wc -l) = 0", PASSED, "test-succeeds"),
+        ("APP say done; test $(echo a | grep -c b) = 0", PASSED, "test-succeeds"),
     ] {
         says(&run(&place(test, "")).exits(code), message);
     }

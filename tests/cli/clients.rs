@@ -132,12 +132,7 @@ fn a_server_that_fails_all_requests_after_its_restart_does_not_pass() {
     let client = "config.client = { protocol = 'http', requests.generate = 'POST /id' }";
     for fault in ["kill", "terminate"] {
         let place = place("unique-ids", &format!("{command}\n{client}\nfault = [{{ at = '1s', {fault} = 'n0' }}]"));
-        says(
-            &place.run(&["run", "s.toml", "--no-files"]).exits(PASSED),
-            "no request to n0 succeeded after its restart",
-        );
-        let longer = place.run(&["run", "s.toml", "--no-files", "--set", "duration=7s", "--set", "workload.until=5s"]);
-        says(&longer.exits(UNKNOWN), "requests all failed");
+        says(&place.run(&["run", "s.toml", "--no-files"]).exits(UNKNOWN), "requests all failed");
     }
 }
 

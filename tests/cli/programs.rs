@@ -96,7 +96,7 @@ fn every_field_is_checked_and_a_pass_needs_evidence() {
             "kafka",
             "needs-key",
             "workload.keys = 10\nworkload.key_distribution = 'exponential'",
-            PASSED,
+            UNKNOWN,
             "the log is right",
         ),
         ("kafka", "starts-late", "", VIOLATED, "from offset 0 begins at"),
@@ -105,8 +105,9 @@ fn every_field_is_checked_and_a_pass_needs_evidence() {
         ("txn-rw-register", "zero", weak, VIOLATED, "reads as 0, and the protocol demands null"),
         ("txn-rw-register", "stores-nothing", weak, UNKNOWN, "no read saw another transaction's write"),
         ("txn-rw-register", "none", apart, UNKNOWN, "saw a write from another server"),
-        ("unique-ids", "none", late_crash, PASSED, "no request to n0 succeeded after its restart"),
-        ("unique-ids", "none", late_partition, PASSED, "no request was made during a partition"),
+        // The clients ask again after the restart, and the node has forgotten its counter.
+        ("unique-ids", "none", late_crash, VIOLATED, "was given twice"),
+        ("unique-ids", "none", late_partition, UNKNOWN, "no request was made during a partition"),
     ] {
         println!("{kind} {flaw}");
         let ran = run(&scenario(kind, flaw, more)).exits(code);

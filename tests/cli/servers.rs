@@ -39,7 +39,7 @@ fn on_examples(place: &Place, line: &str) -> Ran {
 #[test]
 #[ignore = "needs Python 3"]
 fn sockets_and_timers_behave_as_those_of_linux() {
-    let faults = "config.nodes = 2\nfault = [
+    let faults = "expect.ignores = ['faults-are-tested']\nconfig.nodes = 2\nfault = [
     { at = '3s', for = '30s', degrade = { from = 'n0', to = 'n1', both_ways = true, loss = '10%', duplicate = '20%', reorder = '30%' } },
     { at = '41s', for = '1s', crash = 'n0' },
     { at = '50s', partition = ['n0', 'n1'] },
@@ -96,7 +96,7 @@ fn a_server_that_misbehaves_gets_its_log_and_a_cure() {
     let unix = UnixListener::bind(outside.path("socket")).unwrap();
     let port = tcp.local_addr().unwrap().port();
     for (arguments, code, message) in [
-        ("'deaf'".into(), VIOLATED, "n0 did not listen on any port within 10s"),
+        ("'deaf'".into(), VIOLATED, "n0 did not listen on any port within 60s"),
         ("'loopback'".into(), VIOLATED, "(only on 127.0.0.1:80)"),
         ("'daemon'".into(), VIOLATED, "must stay in the foreground"),
         ("'forks'".into(), UNKNOWN, "too many threads or processes"),
@@ -133,8 +133,8 @@ fn a_server_that_is_held_up_gets_its_time_to_listen_again() {
 #[ignore = "needs Python 3"]
 fn a_server_that_has_not_listened_since_its_restart_is_named() {
     let text = scenario("'deaf'", "5s", "fault = [{ at = '1s', for = '100ms', crash = 'n0' }]");
-    let ran = Place::with(&[("s.toml", &text)]).run(&["run", "s.toml", "--no-files"]).exits(UNKNOWN);
-    says(&ran, "n0 was not ready again, and may be stuck: it did not listen on any port");
+    let ran = Place::with(&[("s.toml", &text)]).run(&["run", "s.toml", "--no-files"]).exits(VIOLATED);
+    says(&ran, "n0 did not listen on any port within 60s");
 }
 
 #[test]
@@ -164,18 +164,21 @@ fn a_replica_of_nats_that_is_cut_off_is_not_taken_for_a_loss() {
 
 #[test]
 #[ignore = "needs Python 3 and Redis"]
-fn settings_without_effect_get_a_warning() {
+fn settings_without_effect_leave_a_run_unknown() {
     let place = Place::new();
     let usual = on_examples(&place, "run @redis.toml# --no-files").exits(PASSED);
     assert!(!usual.out.contains("no effect"), "{}", usual.out);
     let misspelt = "run @redis.toml# --no-files --set config.files.setting=x --set workload.keys=16";
-    let warned = on_examples(&place, misspelt).exits(PASSED);
-    says(&warned, "no program opened the file `setting` of [config.files]");
-    says(&warned, "`keys` in [workload] has no effect");
+    let unknown = on_examples(&place, misspelt).exits(UNKNOWN);
+    says(&unknown, "no program opened the file `setting` of [config.files]");
+    says(&unknown, "`keys` in [workload] has no effect");
     let alone = "sweep @redis.toml# --seeds 4 --quiet --set fault=[] --set config.tolerates=[\"partition\"]";
-    says(&on_examples(&place, alone).exits(crate::support::code::UNKNOWN), "no fault had an effect in any seed");
+    says(&on_examples(&place, alone).exits(UNKNOWN), "no fault had an effect in any seed");
     let overruled = format!("{alone} --fresh --set nemesis={{kinds=[\"pause\"],keep_majority=false}}");
-    says(&on_examples(&place, &overruled), "`tolerates` in [config] has no effect beside a [nemesis]");
+    says(
+        &on_examples(&place, &overruled.replace(" --quiet", "")),
+        "`tolerates` in [config] has no effect beside a [nemesis]",
+    );
 }
 
 #[test]

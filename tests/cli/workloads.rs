@@ -63,7 +63,7 @@ fn an_unknown_verdict_has_its_reason() {
 #[test]
 #[ignore = "needs Python 3"]
 fn only_a_node_for_maelstrom_hears_of_maelstrom() {
-    let listener = "import socket, time; s = socket.create_server(('', 1)); time.sleep(9)";
+    let listener = "import socket, time; s = socket.create_server(('', 1)); time.sleep(999)";
     for (kind, flaw, finding) in [("g-set", "none", "✗ sets-converge"), ("job-queue", "surplus", "surplus field")] {
         let place = place(kind, flaw, "");
         let direct = place.run(&["run", "s.toml", "--no-files"]).exits(VIOLATED);

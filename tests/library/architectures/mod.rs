@@ -204,7 +204,8 @@ fn impact_counts_what_a_run_shows_and_its_cures_keep_their_word(architecture: &A
         let (fault, loss) = row.worst();
         let stats = run(&ranking.worst_case(row).map_err(|error| error.to_string())?.text(&[]))?.stats;
         // Each request is lost at most once, and only if it did not succeed in time.
-        let in_time = stats.latency.buckets().filter(|(latency, _)| *latency <= ranking.late_after);
+        let successes = stats.series.bins().iter().flat_map(|bin| bin.latency.buckets());
+        let in_time = successes.filter(|(latency, _)| *latency <= ranking.late_after);
         let bad = stats.invoked - in_time.map(|(_, count)| count).sum::<u64>();
         // Clients that wait also lose the requests that they did not get to make.
         law!(

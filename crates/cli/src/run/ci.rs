@@ -23,8 +23,8 @@ pub(crate) struct Complaint {
 /// What became of a scenario file or a variant.
 #[derive(Clone)]
 pub(crate) enum Outcome {
-    /// It ran; the complaints say why it did not pass, and the warnings are its notes.
-    Ran { title: String, pattern: String, is_unknown: bool, complaints: Vec<Complaint>, warnings: Vec<String> },
+    /// It ran; the complaints say why it did not pass.
+    Ran { title: String, pattern: String, is_unknown: bool, complaints: Vec<Complaint> },
     /// It could not run.
     Mistaken(Vec<Complaint>),
 }
@@ -40,23 +40,13 @@ impl Outcome {
                 };
                 let complaints = text::complaints(report).into_iter().map(complaint).collect();
                 let is_unknown = report.verdict == faultlab_check::Verdict::Unknown;
-                Self::Ran {
-                    title: report.title.clone(),
-                    pattern: report.pattern.into(),
-                    is_unknown,
-                    complaints,
-                    warnings: text::warnings(report),
-                }
+                Self::Ran { title: report.title.clone(), pattern: report.pattern.into(), is_unknown, complaints }
             }
             Err(failure) => {
                 let complaint = |(line, message)| Complaint { line, about: "scenario".to_owned(), message };
                 Self::Mistaken(failure.lines().into_iter().map(complaint).collect())
             }
         }
-    }
-
-    fn warnings(&self) -> &[String] {
-        if let Self::Ran { warnings, .. } = self { warnings } else { &[] }
     }
 
     fn complaints(&self) -> &[Complaint] {
@@ -103,9 +93,6 @@ pub(super) fn annotate(path: &Path, outcome: &Outcome) {
         let (file, about) = (property(&file), property(about));
         output::workflow_command(&format!("::{level} file={file},line={line},title={about}::{}", value(message)));
     }
-    for warning in outcome.warnings() {
-        output::workflow_command(&format!("::notice file={}::{}", property(&file), value(warning)));
-    }
 }
 
 /// A text within such an annotation.
@@ -124,7 +111,7 @@ pub(crate) fn junit(runs: &[(PathBuf, Outcome)]) -> String {
         let name = escaped(&path.display().to_string());
         let class = if let Outcome::Ran { pattern, .. } = outcome { pattern } else { "scenario" };
         let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{name}\"");
-        let elements = String::from_iter(failure_element(path, outcome).into_iter().chain(warnings_element(outcome)));
+        let elements = failure_element(path, outcome).unwrap_or_default();
         out += &if elements.is_empty() { "/>\n".into() } else { format!(">\n{elements}    </testcase>\n") };
     }
     out + "  </testsuite>\n</testsuites>\n"
@@ -145,9 +132,4 @@ fn failure_element(path: &Path, outcome: &Outcome) -> Option<String> {
     let body = title + &places.collect::<Vec<_>>().join("\n");
     let lines: Vec<String> = body.lines().map(escaped).collect();
     Some(format!("      <{element} message=\"{message}\">{}</{element}>\n", lines.join("\n")))
-}
-
-fn warnings_element(outcome: &Outcome) -> Option<String> {
-    let lines: Vec<String> = outcome.warnings().iter().map(|warning| format!("note: {}", escaped(warning))).collect();
-    (!lines.is_empty()).then(|| format!("      <system-err>{}</system-err>\n", lines.join("\n")))
 }

@@ -137,7 +137,6 @@ impl Shown<'_> {
             title: self.subject.title.clone(),
             pattern: self.subject.pattern.clone(),
             is_unknown: self.verdict() == Verdict::Unknown,
-            warnings: self.warnings(),
             complaints: complaints
                 .into_iter()
                 .map(|(about, message)| ci::Complaint { line: 1, about, message })
@@ -329,9 +328,6 @@ fn line(shown: &Shown<'_>) -> String {
     }
     if let Some(doubt) = shown.doubts().first().filter(|_| shown.verdict() == Verdict::Unknown) {
         let _ = write!(out, "; {doubt}");
-    }
-    if let Some(warning) = text::first_warning(&shown.warnings()).filter(|_| shown.verdict() == Verdict::Pass) {
-        let _ = write!(out, "; note {warning}");
     }
     out + "\n"
 }

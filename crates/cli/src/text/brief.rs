@@ -2,7 +2,7 @@
 //! the command ends.
 
 use super::{
-    by_remark, first_blame, found, head, mark, percent, profiles, purpose, quantile, reason, remark, services,
+    by_remark, first_blame, found, head, mark, percent, profiles, purpose, quantile, rank, reason, remark, services,
     throughput, unpromised, unpromised_line, uptime, verdict,
 };
 use crate::layout::{FACT, fact, wrapped};
@@ -103,7 +103,7 @@ fn not_tested(out: &mut String, report: &RunReport, names: Vec<&str>) {
 fn group(out: &mut String, report: &RunReport, mut group: Vec<&PropertyReport>, mark: &str) {
     group.order_by_key(|property| match &property.judged.standing {
         PropertyStatus::Broken(violation) => (violation.time, violation.record.0),
-        _ => (Time::MAX, 0),
+        _ => (Time::MAX, rank(property).into()),
     });
     let Some((first, others)) = group.split_first() else { return };
     let claim = &first.judged.claim;

@@ -25,7 +25,7 @@ use super::files;
 use super::layout::{one_line, wrapped};
 use super::numbers::{count, first_of, moment, short, thousands};
 use super::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
-use faultlab_check::{Judged, Kind, LINEARIZABLE, NO_PANIC, PropertyStatus, Verdict, Violation};
+use faultlab_check::{Doubt, Judged, Kind, LINEARIZABLE, NO_PANIC, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span, Time};
 use faultlab_core::sim::End;
@@ -74,14 +74,6 @@ pub(super) fn warnings(report: &RunReport) -> Vec<String> {
     report.stats.note_texts().map(String::from).collect()
 }
 
-/// For a result that has only one line.
-pub(super) fn first_warning(warnings: &[String]) -> Option<String> {
-    Some(match warnings.split_first()? {
-        (first, []) => first.clone(),
-        (first, others) => format!("{first}; and {} more", others.len()),
-    })
-}
-
 pub(super) fn verdict(verdict: Verdict) -> String {
     match verdict {
         Verdict::Pass => styled(GOOD, "PASS"),
@@ -114,14 +106,19 @@ fn causes(report: &RunReport) -> Vec<String> {
     why
 }
 
+/// The order of unknown properties. A call that was refused is often the cause of the others, and a fault that affects nothing a consequence.
+fn rank(property: &PropertyReport) -> u8 {
+    let name = property.judged.claim.name;
+    u8::from(name != Doubt::Unfaithful.property().name) + u8::from(name == EVERY_FAULT.name)
+}
+
 /// The first property or bound that left the verdict of a run unknown, and why.
 pub(super) fn doubt(report: &RunReport) -> Option<String> {
     if report.verdict != Verdict::Unknown {
         return None;
     }
     let unknown = || report.properties.iter().filter(|property| property.status == Status::Unknown);
-    // A fault that affects nothing is often only a consequence.
-    if let Some(property) = unknown().min_by_key(|property| property.judged.claim.name == EVERY_FAULT.name) {
+    if let Some(property) = unknown().min_by_key(|property| rank(property)) {
         return Some(format!("{}: {}", property.judged.claim.name, remark(report, property, false)));
     }
     let bound = report.expectations.iter().find(|expectation| expectation.status == Status::Unknown)?;

@@ -1,7 +1,7 @@
 //! Several runs as a table: a row of numbers for each, and below it what broke.
 
 use super::columns::{Column, columns, fit};
-use super::{causes, first_warning, setting, unpromised_in_words, verdict, warnings};
+use super::{causes, setting, unpromised_in_words, verdict, warnings};
 use crate::files;
 use crate::layout::{self, Columns, one_line, wrapped};
 use crate::numbers::{count, first_of};
@@ -27,9 +27,6 @@ pub(crate) fn line(path: &Path, report: &RunReport) -> String {
     let mut why = causes(report);
     if report.verdict == Verdict::Pass && !report.violates.is_empty() {
         why.push(format!("expected violation: {}", first_of(&report.violates)));
-    }
-    if report.verdict == Verdict::Pass {
-        why.extend(first_warning(&warnings(report)).map(|warning| format!("note: {warning}")));
     }
     let why = if why.is_empty() { String::new() } else { format!("  ({})", one_line(&why.join(", "))) };
     format!("{}{}{why}\n", padded(report.verdict), one_line(&path.display().to_string()))
