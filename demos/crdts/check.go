@@ -56,8 +56,9 @@ func check(ctx context.Context) error {
 
 	patience, cancel := context.WithTimeout(ctx, 3500*time.Millisecond)
 	defer cancel()
+	// A change that fails is followed by one of the same kind, so both kinds must work again.
 	for _, address := range all {
-		for number++; !change("http://"+address, number); number++ {
+		for number++; !change("http://"+address, number); number += 2 {
 			if !kit.Sleep(patience, 100*time.Millisecond) {
 				return fmt.Errorf("%s takes no changes", address)
 			}
