@@ -70,7 +70,7 @@ impl Application {
             ));
         }
         if let Some(awaited) = remote.life.after.first() {
-            return Some(format!("the test never began, because {}", why_unready(world, *awaited, "run longer")));
+            return Some(format!("the test never began, because {} was not ready; run longer", world.name(*awaited)));
         }
         if !remote.life.has_begun() {
             return Some(format!(
@@ -173,17 +173,6 @@ pub(super) fn is_endless(session: &Session, node: NodeId) -> bool {
         })
 }
 
-/// Why a node waits for this service in vain, and what helps. The `cure` is for one that only needs more time.
-fn why_unready(world: &World<Msg>, service: NodeId, cure: &str) -> String {
-    let name = &world.info(service).name;
-    match world.actor::<Remote>(service).map_or(0, |service| service.life.exits.len()) {
-        0 | 1 => format!("{name} was not ready; {cure}"),
-        exits => format!(
-            "{name} was not ready, and has ended {exits} times by itself; a service must stay in the foreground, and a recurring job needs a loop; if it only needs more time, {cure}"
-        ),
-    }
-}
-
 fn address_of_some_service(session: &Session) -> String {
     let servers = session.plan.machines.iter().filter_map(|(_, it)| Some(format!("{}:{}", it.service, it.port?)));
     servers.last().unwrap_or_else(|| "shop:8080".into())
@@ -232,7 +221,9 @@ impl Monitor<Msg> for Application {
         if let Some((_, check)) = remotes(world, Job::Finally).find(|(_, check)| check.life.exits.is_empty()) {
             let cure = "see in story.txt what it waits for, or run longer";
             let why = match check.life.after.first() {
-                Some(awaited) => format!("`finally` never began, because {}", why_unready(world, *awaited, cure)),
+                Some(awaited) => {
+                    format!("`finally` never began, because {} was not ready; {cure}", world.name(*awaited))
+                }
                 None if check.life.phase == Phase::Waiting => {
                     format!("`finally` never began, because a service came back too late; {cure}")
                 }
