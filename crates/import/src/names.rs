@@ -25,7 +25,12 @@ const LONGEST: usize = 60;
 
 /// A key, or a dotted path of keys, for a note. The keys of a map may be data, such as e-mail addresses or URLs.
 pub(super) fn of_keys(keys: &str) -> &str {
-    if keys.chars().all(|it| it.is_alphanumeric() || "-_./[]<>".contains(it)) { keys } else { "*" }
+    // Envoy has a key `@type`.
+    if keys.trim_start_matches('@').chars().all(|it| it.is_alphanumeric() || "-_./[]<>".contains(it)) {
+        keys
+    } else {
+        "*"
+    }
 }
 
 /// Names that collide get a letter at their end: numbers mean instances.
