@@ -38,6 +38,13 @@ pub(super) fn says(ran: &Ran, part: &str) {
     assert!(all.contains(part), "no `{part}` in:\n{}{}", ran.out, ran.err);
 }
 
+/// Timeouts fit every history, so only the silence itself shows that something is wrong.
+#[test]
+#[ignore = "needs Python 3"]
+fn a_node_that_hangs_after_many_right_answers_does_not_pass() {
+    says(&run(&scenario("lin-kv", "hangs-late", "")).exits(UNKNOWN), "n0 did not answer its last request");
+}
+
 #[test]
 #[ignore = "needs Python 3"]
 fn every_workload_passes_a_right_node_and_fails_each_wrong_one() {

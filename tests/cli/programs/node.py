@@ -99,7 +99,7 @@ def misbehave():
     if flaw == "busy-wait" and count == 2:
         __import__("threading").Timer(0.1, data.update, [{"woken": True}]).start()
         while not data: pass
-    if has("hangs"): time.sleep(1000)
+    if has("hangs") or flaw == "hangs-late" and count == 100: time.sleep(1000)
 
 
 def handle(kind, body):
