@@ -506,6 +506,43 @@ fn a_statement_counts_although_its_program_has_not_flushed_or_ended_it() {
 
 #[test]
 #[ignore = "needs Python 3"]
+fn a_false_statement_that_a_pipe_or_a_file_swallows_is_no_pass() {
+    let pieces = "{ printf 'faultlab: alw'; printf 'ays paid '; printf '%s 7\\n' $v; }";
+    for (test, code, message) in [
+        ("{ echo faultlab: always paid $v; echo done; } | tail -n 1", UNKNOWN, "to a pipe or a file"),
+        ("echo INFO faultlab: always paid $v >app.log", UNKNOWN, "INFO faultlab: always paid false"),
+        (&format!("{pieces} >/dev/null"), UNKNOWN, "to a pipe or a file"),
+        ("echo faultlab: always paid $v | tee app.log", VIOLATED, "✗ paid"),
+        ("echo faultlab: always paid true >app.log", PASSED, "test-succeeds"),
+        (r#"echo "print('faultlab: always paid $v')" >check.py"#, PASSED, "test-succeeds"),
+        (r"printf '\0faultlab: always paid %s\n' $v >compiled", PASSED, "test-succeeds"),
+    ] {
+        says(&run(&place(&format!("APP say done; v=false; {test}"), "")).exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
+fn a_failure_that_a_refusal_may_have_caused_is_no_violation() {
+    let refused = format!("true >{}/a || true", env!("CARGO_TARGET_TMPDIR"));
+    let ipv6 = format!("{} -c 'import socket; socket.socket(socket.AF_INET6)'", *PYTHON);
+    let accepts = "expect.ignores = ['run-is-faithful']";
+    let service = &format!("config.services.w.command = \"{ipv6}\"");
+    let later = &format!("config.services.w.command = 'sleep 3; {refused}; sleep 99'");
+    for (test, more, code, message) in [
+        (format!("{refused}; APP absent"), "", UNKNOWN, "that may be because test could not change"),
+        (format!("{refused}; APP absent"), accepts, VIOLATED, "KeyError"),
+        ("APP absent".into(), later, VIOLATED, "KeyError"),
+        (format!("APP say done; {ipv6}"), "", UNKNOWN, "such as IPv6"),
+        ("APP say done".into(), service, UNKNOWN, "such as IPv6"),
+        (format!("{ipv6} 2>/dev/null || APP absent"), "", VIOLATED, "KeyError"),
+    ] {
+        says(&run(&place(&test, more)).exits(code), message);
+    }
+}
+
+#[test]
+#[ignore = "needs Python 3"]
 fn a_service_that_ends_without_a_fault_is_a_violation_unless_its_file_allows_that() {
     let worker = |settings: &str| place("APP say done", &format!("config.services.w = {{ {settings} }}"));
     let once = |end: &str| format!("command = 'mkdir ran || exec sleep 99; echo bye; {end}'");

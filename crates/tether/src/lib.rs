@@ -89,8 +89,8 @@ pub struct Step {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wake: Option<u64>,
     /// What its user should know.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<Notice>,
+    #[serde(rename = "warnings", skip_serializing_if = "Vec::is_empty")]
+    pub notices: Vec<Notice>,
     /// What its machine did besides, each as a sentence without its subject. The host adds these.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

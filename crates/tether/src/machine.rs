@@ -30,6 +30,8 @@ pub struct Machine {
     pub used_ids: u64,
     /// Names of files. A step reports each when the program first opens a file of that name.
     pub watched_files: Vec<String>,
+    /// Words in lower case. A step reports a line that has them all if it is written to a pipe or a file.
+    pub watched_words: &'static [&'static str],
 }
 
 impl Machine {
@@ -50,6 +52,7 @@ impl Default for Machine {
             splits_per_million: 0,
             used_ids: 0,
             watched_files: Vec::new(),
+            watched_words: &[],
         }
     }
 }

@@ -9,21 +9,22 @@ use std::{fmt, io};
 pub enum Notice {
     /// The simulation differed from Linux in a way that may hide or cause a finding.
     Doubt(String),
+    /// This [watched line](crate::Machine::watched_words) went to a pipe or a file.
+    Diverted(String),
     /// This cannot change what the verdict means.
     #[serde(untagged)]
     Remark(String),
 }
 
 impl Notice {
-    /// Whether the verdict of its run cannot be trusted.
-    pub fn is_doubt(&self) -> bool {
-        matches!(self, Self::Doubt(_))
+    /// Its sentence without a subject, if it is a doubt.
+    pub fn doubt(&self) -> Option<&str> {
+        if let Self::Doubt(text) = self { Some(text) } else { None }
     }
 
-    /// A sentence without its subject.
-    pub fn text(&self) -> &str {
-        let (Self::Doubt(text) | Self::Remark(text)) = self;
-        text
+    /// The same if it is a remark.
+    pub fn remark(&self) -> Option<&str> {
+        if let Self::Remark(text) = self { Some(text) } else { None }
     }
 }
 

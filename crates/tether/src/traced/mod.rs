@@ -19,6 +19,7 @@
 //! | `places`, `journal/` | the folders of its machine, and which changes in them are durable |
 //! | `private`, `facts` | the tracer's own files and sockets, and what `/proc` and `/sys` say |
 //! | `clock`, `vdso` | the clock, which the program reads without a system call |
+//! | `pipelines`, `diverted` | the failures and lines that its pipes and files hide |
 //! | `shortage` | tells what the real machine lacks from what the program does wrong |
 //! | `watchdog` | interrupts a thread that does not stop by itself |
 //! | `affinity` | keeps tracer and program on one core |
@@ -28,6 +29,7 @@ mod affinity;
 mod calls;
 mod clock;
 mod descriptors;
+mod diverted;
 mod facts;
 mod group;
 mod input;
@@ -136,7 +138,9 @@ struct Tracer {
     private: private::Private,
     output: Output,
     pipelines: pipelines::Pipelines,
-    warned: Vec<Notice>,
+    /// The last line that each process has begun on a pipe or a file, by its descriptor.
+    unfinished_lines: BTreeMap<(Pid, u32), Vec<u8>>,
+    reported: Vec<Notice>,
     step_begun: Instant,
     watch: Arc<watchdog::Watch>,
     /// Keeps the pipes of output and log open. Nothing passes through them: the tracer copies from the program's memory.
@@ -278,10 +282,10 @@ impl Tracer {
 
     /// Each kind has its own limit, so that remarks cannot crowd out a doubt.
     fn report(&mut self, notice: Notice) {
-        let alike = self.warned.iter().filter(|known| discriminant(*known) == discriminant(&notice));
-        if alike.count() < MOST_NOTICES && !self.warned.contains(&notice) {
-            self.warned.push(notice.clone());
-            self.output.step.warnings.push(notice);
+        let alike = self.reported.iter().filter(|known| discriminant(*known) == discriminant(&notice));
+        if alike.count() < MOST_NOTICES && !self.reported.contains(&notice) {
+            self.reported.push(notice.clone());
+            self.output.step.notices.push(notice);
         }
     }
 

@@ -7,6 +7,7 @@
 use super::application::{FINALLY, Service, TEST, Test, instance_names};
 use super::command::Command;
 use super::message::Directory;
+use super::properties::FALSE_STATEMENT;
 use super::settings::{Config, Timing};
 use super::store::USUAL_PORT;
 use faultlab_core::engine::NodeId;
@@ -188,6 +189,7 @@ impl Machines {
         let is_load = own.job == Job::Test && config.test.as_ref().is_some_and(|test| test.load_only);
         machine.fails_with_pipelines = own.job.is_test() && !is_load;
         machine.splits_per_million = config.split_writes.map_or(0, |share| share.as_ppm());
+        machine.watched_words = &FALSE_STATEMENT;
         machine.watched_files = config.files.keys().cloned().collect();
         let files = config.files.iter().chain(&own.files).map(fill_value).collect();
         Start {

@@ -1,6 +1,7 @@
 //! Reading, writing and closing. What happens depends on what the descriptor points to.
 
 use super::{Answer, Failure, PASS, channels, disk, interfaces, locks, poll, returns, system, timers, transfer};
+use crate::Trouble;
 use crate::folder::lock;
 use crate::output::Output;
 use crate::traced::descriptors::{self, Channel, Target};
@@ -114,7 +115,15 @@ pub(super) fn read(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let is_plain = matches!(thread.call(), libc::SYS_write | libc::SYS_writev);
     let written = std::mem::take(&mut thread.written);
-    let take = match tracer.descriptors.target(thread) {
+    let target = tracer.descriptors.target(thread);
+    if is_plain && written == 0 && matches!(target, Target::File | Target::Channel(Channel::Pipe | Channel::Unix)) {
+        // The call itself reports a bad buffer.
+        let _ = copy(thread, |bytes| {
+            tracer.watch_lines(thread, bytes);
+            Ok(())
+        });
+    }
+    let take = match target {
         Target::Socket(socket) => return transfer::send(tracer, thread, socket, written),
         Target::Channel(channel) => return channels::write(tracer, thread, channel, written),
         Target::Output if is_plain => Output::print,
@@ -123,16 +132,21 @@ pub(super) fn write(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         Target::Output | Target::Log => return Err(Errno::EINVAL.into()),
         _ => return disk::write(tracer, thread),
     };
-    let mut written = 0;
-    for [address, length] in buffers(thread)? {
-        for done in (0..length).step_by(CHUNK as usize) {
-            let bytes = thread.read(address + done, CHUNK.min(length - done) as usize)?;
-            take(&mut tracer.output, &bytes).map_err(Failure::Program)?;
-        }
-        written += length as i64;
-    }
+    let written = copy(thread, |bytes| take(&mut tracer.output, bytes))?;
     tracer.must_yield |= tracer.machine.yields_after_logs && !tracer.output.step.log.is_empty();
     returns(written)
+}
+
+/// Hands over the bytes of a write in pieces, and returns their number.
+fn copy(thread: &Thread, mut take: impl FnMut(&[u8]) -> Result<(), Trouble>) -> Result<i64, Failure> {
+    let mut copied = 0;
+    for [address, length] in buffers(thread)? {
+        for done in (0..length).step_by(CHUNK as usize) {
+            take(&thread.read(address + done, CHUNK.min(length - done) as usize)?).map_err(Failure::Program)?;
+        }
+        copied += length as i64;
+    }
+    Ok(copied)
 }
 
 pub(super) fn close(tracer: &mut Tracer, thread: &mut Thread) -> Answer {

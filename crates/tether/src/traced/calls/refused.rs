@@ -30,12 +30,12 @@ pub(super) fn refuse(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
     let name = |table: &[(i64, &'static str)]| {
         table.iter().find(|(call, _)| *call == thread.call()).map(|(_, name)| name.trim_start_matches("SYS_"))
     };
-    let (warning, error) = match (name(PRIVILEGED), name(SHARED)) {
+    let (doubt, error) = match (name(PRIVILEGED), name(SHARED)) {
         (Some(name), _) => (format!("was refused `{name}`, which would reach the real machine"), Errno::EPERM),
         (_, Some(name)) => (format!("was refused `{name}`, which is not simulated"), Errno::ENOSYS),
         _ => (format!("was refused system call {}, which is not simulated", thread.call()), Errno::ENOSYS),
     };
-    tracer.doubt(warning);
+    tracer.doubt(doubt);
     Err(error.into())
 }
 

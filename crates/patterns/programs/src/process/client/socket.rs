@@ -134,7 +134,7 @@ impl Socket {
     }
 
     pub(super) fn warn(&self, warning: String) {
-        lock(&self.0).step.warnings.push(tether::Notice::Remark(warning));
+        lock(&self.0).step.notices.push(tether::Notice::Remark(warning));
     }
 
     /// All waits from now on must end within this time.

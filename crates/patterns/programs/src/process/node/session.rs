@@ -3,6 +3,7 @@
 use super::super::machines::{Job, Machines};
 use super::super::settings::{Config, FileSystem, Load};
 use super::super::{client, consent, store};
+use super::finding::finding;
 use super::setup;
 use super::stop::{Cause, Stop};
 use super::tape::{Entry, Tape, lock};
@@ -49,7 +50,18 @@ pub(in super::super) struct Plan {
     pub(in super::super) awaits_logs: bool,
     /// The properties that the file expects to break.
     pub(in super::super) violates: Vec<String>,
+    /// Whether the file says that what the simulation refuses does not matter.
+    pub(in super::super) accepts_refusals: bool,
 }
+
+/// How runtimes word the errors of calls that are refused without a doubt, because most programs only try them and then do without.
+const UNSUPPORTED: [&str; 5] = [
+    "address family not supported",
+    "eafnosupport",
+    "protocol family unavailable",
+    "function not implemented",
+    "enosys",
+];
 
 /// What came before a start of a program.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -153,14 +165,23 @@ impl Session {
         let (tape, steps) = (&self.tape, self.steps());
         let explained = || {
             let mut stop = stop.at(tape.name(node), tape.last_lines(node, steps), &tape.last_words(node, steps));
-            if let Some(doubt) = tape.doubts().first().filter(|_| stop.cause == Cause::Down) {
+            if let Some(excuse) = self.excuse(node).filter(|_| stop.cause == Cause::Down) {
                 stop.cause = Cause::Limit;
-                stop.message += &format!("; that may be because {doubt}");
+                stop.message += &format!("; {excuse}");
             }
             stop
         };
         let stop = self.stopped.get_or_init(explained);
         self.tape.stop.get_or_init(|| stop.clone());
+    }
+
+    /// Why the failure of a node's program may be due to the simulation.
+    pub(in super::super) fn excuse(&self, node: NodeId) -> Option<String> {
+        let last_words = finding(&self.tape.last_words(node, self.steps())).unwrap_or_default().to_lowercase();
+        let is_unsupported = UNSUPPORTED.iter().any(|error| last_words.contains(error));
+        let need = is_unsupported.then(|| "it needs something that is not simulated, such as IPv6 or io_uring".into());
+        let cause = need.or_else(|| self.tape.doubts(self.steps()).into_iter().next());
+        cause.filter(|_| !self.plan.accepts_refusals).map(|cause| format!("that may be because {cause}"))
     }
 
     pub(in super::super) fn stopped(&self) -> Option<&Stop> {

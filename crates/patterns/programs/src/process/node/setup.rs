@@ -108,7 +108,7 @@ fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Outcome {
     let trouble = loop {
         let step = program.step(Clocks { steady: now, wall: now }, None);
         all.log.extend(step.log);
-        all.warnings.extend(step.warnings);
+        all.notices.extend(step.notices);
         let mut wake = step.wake;
         for request in step.disk {
             if let DiskRequest::SyncOf(number, _) = request {
@@ -125,10 +125,13 @@ fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Outcome {
     drop(program);
     all.trouble = Some(match trouble {
         Trouble::Ended(how) if how == super::life::SUCCESS => {
-            if !all.warnings.iter().any(Notice::is_doubt) {
+            if plan.accepts_refusals || all.notices.iter().find_map(Notice::doubt).is_none() {
                 return Ok(Prepared { folder, took: now });
             }
-            Trouble::NotRun("its setup was refused something, so no run could be judged".into())
+            Trouble::NotRun(
+                "its setup was refused something, so no run could be judged unless `ignores` names `run-is-faithful`"
+                    .into(),
+            )
         }
         other => other,
     });

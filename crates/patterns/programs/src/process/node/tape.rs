@@ -240,33 +240,33 @@ impl Tape {
         lock(&self.entries).iter().any(|entry| entry.step.opened.contains(name))
     }
 
-    /// Where the simulation differed from Linux in a way that may hide or cause a finding.
-    pub(in super::super) fn doubts(&self) -> Vec<String> {
-        self.notices(|step| step.warnings.iter().filter(|it| it.is_doubt()).map(Notice::text).collect())
+    /// Where the simulation differed from Linux in a way that may hide or cause a finding, within so many steps.
+    pub(in super::super) fn doubts(&self, steps: usize) -> Vec<String> {
+        self.notices(steps, |step| step.notices.iter().filter_map(Notice::doubt).collect())
     }
 
     /// The remarks, which cannot change what the verdict means.
-    pub(in super::super) fn warnings(&self) -> Vec<String> {
-        self.notices(|step| step.warnings.iter().filter(|it| !it.is_doubt()).map(Notice::text).collect())
+    pub(in super::super) fn remarks(&self) -> Vec<String> {
+        self.notices(usize::MAX, |step| step.notices.iter().filter_map(Notice::remark).collect())
     }
 
     /// The faults of processes that have found nothing to strike.
     pub(in super::super) fn missed_faults(&self) -> Vec<String> {
-        self.notices(|step| {
+        self.notices(usize::MAX, |step| {
             let is_miss = |note: &&str| note.starts_with(damage::NO_FILE) || [NO_CONNECTION, NO_PROCESS].contains(note);
             step.notes.iter().map(String::as_str).filter(is_miss).collect()
         })
     }
 
     /// Each text once, whatever its path, with the first node that caused it and the last line that this node had logged by then.
-    fn notices(&self, texts: fn(&Step) -> Vec<&str>) -> Vec<String> {
+    fn notices(&self, steps: usize, texts: fn(&Step) -> Vec<&str>) -> Vec<String> {
         let entries = lock(&self.entries);
         let mut known = Vec::new();
         let mut found = Vec::new();
-        for (place, entry) in entries.iter().enumerate() {
-            for warning in texts(&entry.step) {
+        for (place, entry) in entries.iter().take(steps).enumerate() {
+            for text in texts(&entry.step) {
                 // A compiler may try to write to hundreds of files.
-                let kind: Vec<&str> = warning.split(' ').filter(|word| !word.starts_with('/')).collect();
+                let kind: Vec<&str> = text.split(' ').filter(|word| !word.starts_with('/')).collect();
                 if known.contains(&kind) {
                     continue;
                 }
@@ -274,7 +274,7 @@ impl Tape {
                 let mut own = entries[..=place].iter().rev().filter(|earlier| earlier.node == entry.node);
                 let last = own.find_map(|earlier| earlier.step.log.iter().rfind(|line| !line.is_empty()));
                 let log = last.map(|line| format!(" (its log: {})", excerpt(line))).unwrap_or_default();
-                found.push(format!("{} {warning}{log}", self.name(NodeId(entry.node))));
+                found.push(format!("{} {text}{log}", self.name(NodeId(entry.node))));
             }
         }
         found
@@ -358,7 +358,7 @@ mod tests {
         let tape = Tape::default();
         let stored = STORED.replace(r#""wake":9"#, r#""warnings":["slept",{"doubt":"was refused"}]"#);
         tape.read(&mut stored.as_bytes()).unwrap();
-        assert_eq!(tape.warnings(), ["n1 slept"]);
-        assert_eq!(tape.doubts(), ["n1 was refused"]);
+        assert_eq!(tape.remarks(), ["n1 slept"]);
+        assert_eq!(tape.doubts(1), ["n1 was refused"]);
     }
 }

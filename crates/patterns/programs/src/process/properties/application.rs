@@ -8,7 +8,7 @@ use super::evidence::{never_succeeded, one_sided};
 use super::operations::history;
 use super::requests::Requests;
 use super::statements::{self, Statements};
-use super::{runners, seat, untested};
+use super::{blame, runners, seat, untested};
 use faultlab_check::{Doubt, Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
@@ -196,7 +196,7 @@ impl Monitor<Msg> for Application {
             if let Some(how) = remote.life.failures().next().map(|exit| &exit.how) {
                 let lines = why_failed(session, *node).unwrap_or_else(|| "it gave no reason".into());
                 let claim = if remote.job == Job::Test { &SUCCEEDS } else { &FINAL };
-                findings.violated(claim, format!("{} failed ({how}): {lines}", world.info(*node).name));
+                blame(claim, *node, format!("{} failed ({how}): {lines}", world.name(*node)), session, findings);
             }
             if remotes(world, Job::Test).all(|(_, test)| !test.life.exits.is_empty()) {
                 self.finished.get_or_insert(world.now());

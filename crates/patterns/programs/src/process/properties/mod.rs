@@ -30,7 +30,7 @@ pub(super) use operations::history;
 pub(super) use overtime::overtime;
 pub(super) use recovery::runs;
 pub(super) use runners::exceptions;
-pub(super) use statements::{STATED, is_statement};
+pub(super) use statements::{FALSE_STATEMENT, STATED, is_statement};
 pub(super) use witness::Failed;
 
 use super::application::Test;
@@ -137,14 +137,23 @@ fn watch_starts(world: &World<Msg>, session: &Session) {
     }
 }
 
-/// The first service that has ended although no fault gave it a reason, and its file does not allow that. A job may fail and try
-/// again, but not die of a signal. A store has rules of its own, which name the mistake.
-fn crash<'w>(world: &'w World<Msg>, session: &Session) -> Option<(NodeId, &'w str)> {
-    let judged = services(world).filter(|(node, _)| !session.plan.machines.get(*node).may_exit);
-    judged.filter(|_| session.plan.config.store().is_none()).find_map(|(node, service)| {
-        let how = &service.life.exits.last()?.how;
-        (service.job == Job::Service || how.starts_with("signal")).then_some((node, how.as_str()))
-    })
+/// How a service has ended, if no fault gave it a reason and its file does not allow that. A job may fail and try again, but not
+/// die of a signal. A store has rules of its own, which name the mistake.
+fn crash(world: &World<Msg>, node: NodeId) -> Option<&str> {
+    let service = world.actor::<Remote>(node).filter(|it| it.job.is_service())?;
+    let how = &service.life.exits.last()?.how;
+    let plan = &service.seat.session().plan;
+    let is_judged = !plan.machines.get(node).may_exit && plan.config.store().is_none();
+    (is_judged && (service.job == Job::Service || how.starts_with("signal"))).then_some(how)
+}
+
+/// Reports that a node's program has failed. That is a violation unless the simulation may have caused it.
+fn blame(property: &Property, node: NodeId, text: String, session: &Session, findings: &mut Findings) {
+    let Some(excuse) = session.excuse(node) else { return findings.violated(property, text) };
+    let why = format!("{text}; {excuse}");
+    // A summary gives the reason of this doubt first.
+    findings.doubt(Doubt::Unfaithful, [why.clone()]);
+    findings.unknown(property.name, why);
 }
 
 /// Stops the run, which is over, for a program that has never got ready or keeps ending.
@@ -184,17 +193,14 @@ impl Monitor<Msg> for Conduct {
             .for_each(|node| session.power_off(*node, world.now()));
         if self.is_application && session.stopped().is_none() {
             watch_starts(world, session);
+            let crashed = |node: &NodeId| Some((*node, crash(world, *node)?));
             // The run goes on, since the test may find more.
-            if let Some((node, how)) = crash(world, session).filter(|_| !self.has_crashed) {
+            if let Some((node, how)) = world.changed().iter().find_map(crashed).filter(|_| !self.has_crashed) {
                 self.has_crashed = true;
                 let why = finding(&session.tape.last_words(node, session.steps()));
                 let why = why.unwrap_or_else(|| "it gave no reason".into());
                 let text = format!("{} ended by itself ({how}): {why}", world.name(node));
-                // It may have ended because it was refused something that Linux allows.
-                match session.tape.doubts().is_empty() {
-                    true => findings.violated(&RUNNING, text),
-                    false => findings.unknown(RUNNING.name, text),
-                }
+                blame(&RUNNING, node, text, session, findings);
             }
         }
         let Some(Stop { cause, message, .. }) = session.stopped() else { return };
@@ -218,7 +224,7 @@ impl Monitor<Msg> for Conduct {
             findings.declare(NO_RACES);
         }
         race.into_iter().for_each(|race| findings.violated(&NO_RACES, race));
-        findings.doubt(Doubt::Unfaithful, session.tape.doubts());
+        findings.doubt(Doubt::Unfaithful, session.tape.doubts(session.steps()));
         if session.stopped().is_none() {
             untested(Doubt::WorkloadUntested, unused::settings(session), world, findings);
             untested(Doubt::FaultsUntested, session.tape.missed_faults(), world, findings);
@@ -226,7 +232,7 @@ impl Monitor<Msg> for Conduct {
                 findings.unknown(RUNNING.name, why);
             }
         }
-        let mut notes = session.tape.warnings();
+        let mut notes = session.tape.remarks();
         notes.extend((session.plan.config.time == Timing::Real).then(|| "a run in real time does not repeat".into()));
         notes.extend(world.ids().find_map(|node| stray(world, node)));
         notes.extend(services(world).filter(|_| !self.has_crashed).filter_map(|(node, it)| restarts(world, node, it)));

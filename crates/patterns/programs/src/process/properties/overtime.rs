@@ -18,6 +18,7 @@ const BOUND: Span = Span::from_secs(60);
 /// A run goes on in steps of this length, which grow so that a hopeless one is not looked at hundreds of times.
 const FIRST_STEP: Span = Span::from_secs(1);
 
+/// A replay reads what the run waits for from its tape, so that is a text.
 const UNSERVED: &str = "has yet to serve new requests";
 
 /// For how much longer the run goes on.
@@ -38,7 +39,7 @@ pub(in super::super) fn overtime(world: &mut World<Msg>) -> Option<Span> {
 
 /// The node for which the verdict waits, and what it has yet to do.
 fn awaited(world: &World<Msg>, session: &Session) -> Option<(NodeId, &'static str)> {
-    if crash(world, session).is_some() {
+    if world.ids().any(|node| crash(world, node).is_some()) {
         return None;
     }
     let is_calm = world.fault_free_since().is_some();

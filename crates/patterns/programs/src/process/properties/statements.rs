@@ -20,7 +20,7 @@ use faultlab_scenario::nearest;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use tether::Step;
+use tether::{Notice, Step};
 
 /// Why each of these properties matters. It also tells them from the pattern's own.
 pub(in super::super) const STATED: &str = "A program of the scenario has stated it.";
@@ -31,6 +31,7 @@ const SOMETIMES: &str = "It happens at least once";
 /// Its case does not matter, nor do the spaces and the kind of colon behind it.
 const MARK: &str = "faultlab";
 const KINDS: [&str; 2] = ["always", "sometimes"];
+pub(in super::super) const FALSE_STATEMENT: [&str; 3] = [MARK, "always", "false"];
 const ANTITHESIS: &str = "{\"antithesis_";
 
 /// A program that puts an id into each name would state a new property with each line.
@@ -48,6 +49,9 @@ type Unreadable = &'static str;
 
 const MALFORMED: Unreadable = "write `faultlab: always NAME true|false DETAIL`, with a name of one word";
 const QUOTED: Unreadable = "that may be a violation, or source code which a traceback quotes; print a statement on a line of its own, and build it from a variable";
+
+const DIVERTED: Unreadable =
+    "that never reached its log, and may be a violation; print it to standard output, without a filter";
 
 /// What a line says about a property.
 #[derive(Debug, PartialEq, Eq)]
@@ -77,6 +81,10 @@ impl Statement {
     fn is_check(&self) -> bool {
         self.kind == Kind::Always && self.holds.is_some()
     }
+
+    fn is_violation(&self) -> bool {
+        self.kind == Kind::Always && self.holds == Some(false)
+    }
 }
 
 /// A line has several statements if one lacks its newline, or if threads write at the same time.
@@ -95,7 +103,7 @@ fn statements(line: &str) -> Vec<Result<Statement, Unreadable>> {
         let end = rest.match_indices('"').find(is_end).filter(|_| before.ends_with('"'));
         match parse(&rest[..end.map_or(rest.len(), |(index, _)| index)])? {
             found if !source_code::precedes(before) => Some(found),
-            Ok(Statement { kind: Kind::Always, holds: Some(false), .. }) => Some(Err(QUOTED)),
+            Ok(statement) if statement.is_violation() => Some(Err(QUOTED)),
             _ => None,
         }
     };
@@ -225,6 +233,12 @@ impl Statements {
     }
 }
 
+/// Leaves a stated property unknown, unless a log says that it is false.
+fn undecided(name: &str, why: String, findings: &mut Findings) {
+    findings.declare(Property::always(intern(name), ALWAYS, STATED));
+    findings.unknown(intern(name), why);
+}
+
 fn unreadable(why: String, findings: &mut Findings) {
     findings.declare(READABLE);
     findings.unknown(READABLE.name, why);
@@ -239,7 +253,14 @@ impl Monitor<Msg> for Statements {
         let session = seat(world).session();
         for entry in session.tape.entries(std::mem::replace(&mut self.read, session.steps())..session.steps()) {
             let node = &world.info(NodeId(entry.node)).name;
-            let Step { log, notes, unfinished_log, .. } = &*entry.step;
+            let Step { log, notes, notices, unfinished_log, .. } = &*entry.step;
+            for notice in notices {
+                let Notice::Diverted(line) = notice else { continue };
+                for statement in statements(line).into_iter().flatten().filter(Statement::is_violation) {
+                    let why = format!("{node} wrote `{}` to a pipe or a file; {DIVERTED}", excerpt(line));
+                    undecided(&statement.name, why, findings);
+                }
+            }
             // A line that its program never ended counts as far as it has come.
             let has_restarted = notes.iter().any(|note| note.starts_with(STARTS_AGAIN));
             if has_restarted || !log.is_empty() {
@@ -258,9 +279,8 @@ impl Monitor<Msg> for Statements {
             self.read_line(world.name(NodeId(node)), world.now(), &line, findings);
         }
         let is_new = |name: &&String| !self.known.contains_key(*name) && !super::is_built_in(name);
-        for name in session.plan.violates.iter().filter(is_new).map(|name| intern(name)) {
-            findings.declare(Property::always(name, ALWAYS, STATED));
-            findings.unknown(name, format!("no program has stated `{name}`"));
+        for name in session.plan.violates.iter().filter(is_new) {
+            undecided(name, format!("no program has stated `{name}`"), findings);
         }
         let always = self.known.values().filter(|(property, _)| property.kind == Kind::Always);
         for (property, is_checked) in always {

@@ -80,7 +80,7 @@ impl Scenario {
 
     /// A program that is refused a change of a file beside the scenario may have meant its own folder.
     fn replaced_arguments(&self) -> Vec<Remark> {
-        let doubts = self.tape.doubts();
+        let doubts = self.tape.doubts(usize::MAX);
         let is_refused = |path: &str| doubts.iter().any(|doubt| doubt.contains(&format!("could not change {path}")));
         let sentences = self.file.replaced.iter().filter(|(_, path)| is_refused(path)).map(|(word, _)| {
             format!("the argument `{word}` names something beside the scenario, so it became that path; for the node's own folder write /var/lib/faultlab/{word}")

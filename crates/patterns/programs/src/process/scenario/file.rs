@@ -6,6 +6,7 @@ use super::super::machines::Machines;
 use super::super::message::Directory;
 use super::super::node::Plan;
 use super::super::settings::{Config, FileSystem, Load};
+use faultlab_check::Doubt;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::survival::OnCrash;
 use faultlab_scenario::{AnyScenario, Document, NemesisKind};
@@ -100,7 +101,10 @@ impl File {
             let ends_process = fault.get("kill").or(fault.get("terminate")).is_some() && fault.get("for").is_none();
             ends_process && self.config.services.values().any(|service| !service.restart)
         };
-        let violates = self.document.0.get("expect").and_then(|expect| expect.get("violates")?.clone().try_into().ok());
+        let expected = |key: &str| -> Vec<String> {
+            let names = self.document.0.get("expect").and_then(|expect| expect.get(key)?.clone().try_into().ok());
+            names.unwrap_or_default()
+        };
         Plan {
             origin: self.origin.clone(),
             config: self.config.clone(),
@@ -120,7 +124,8 @@ impl File {
             has_endless_fault: self.ends().any(|end| end.is_none()) || faults.iter().any(stays_down),
             has_operations: !self.list("operation").is_empty(),
             awaits_logs: faults.iter().any(|fault| fault.get("upon").is_some_and(|upon| upon.get("log").is_some())),
-            violates: violates.unwrap_or_default(),
+            violates: expected("violates"),
+            accepts_refusals: expected("ignores").iter().any(|name| name == Doubt::Unfaithful.property().name),
         }
     }
 

@@ -225,7 +225,7 @@ impl Scenario {
                 .filter(|line| !line.is_empty())
                 .map(|line| format!("its log: {line}"));
             let said: Vec<String> =
-                said.chain(failure.warnings.iter().map(|warning| format!("it {}", warning.text()))).collect();
+                said.chain(failure.notices.iter().filter_map(|it| Some(format!("it {}", it.doubt().or(it.remark())?)))).collect();
             let help = [&said[said.len().saturating_sub(8)..], &[help.to_owned()]].concat().join("\n");
             let path: Vec<&str> = machine.table.iter().map(String::as_str).chain([key]).collect();
             Some(Problem::new(refusals::locate(text, &path), message, help))
