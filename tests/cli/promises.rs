@@ -131,6 +131,14 @@ fn a_whole_number_for_a_tool_may_have_a_point() {
     assert!(run(json!(3.5)).contains("whole number"));
 }
 
+#[test]
+fn the_tool_passes_no_sweep_of_a_file_that_misses_its_objective() {
+    let text = "title = 'T'\npattern = 'services'\nduration = '2s'\nconfig.services.shop.errors = '20%'\n\
+        expect.success_rate = '>= 99%'";
+    let said = call(&Place::new(), "sweep", &json!({ "text": text, "seeds": 6 })).err;
+    assert!(said.contains("UNKNOWN: 0 of 6 seeds") && said.contains("does not pass success_rate"), "{said}");
+}
+
 /// A property may be renamed or merged, as long as its former name is understood.
 fn is_former_property(place: &Place, path: &str, name: &str) -> bool {
     path == ".properties[].name" && place.run(&["explain", name, "--json"]).out.contains("\"claim\"")

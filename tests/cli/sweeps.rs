@@ -85,8 +85,16 @@ fn no_sweep_passes_a_file_that_misses_its_objective() {
     let out = place.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "written"]).exits(code::VIOLATED).out;
     assert!(out.contains("expected success_rate >= 99%") && out.contains("--seed") && !out.contains("Shrink"), "{out}");
     // None of these seeds runs the file as written.
-    let out = place.run(&["sweep", "s.toml", "--seeds", "10", "--fresh"]).exits(code::UNKNOWN).out;
-    assert!(out.contains("`faultlab run` fails on success_rate"), "{out}");
+    for mix in [&[][..], &["--mix", "calm"]] {
+        let ran = place.run(&[&["sweep", "s.toml", "--seeds", "10", "--fresh"], mix].concat()).exits(code::UNKNOWN);
+        assert!(ran.out.contains("does not pass success_rate under its own seed"), "{}", ran.out);
+    }
+    // The parts give the verdict even where the file is missing.
+    for part in ["1/2", "2/2"] {
+        place.run(&["sweep", "s.toml", "--seeds", "10", "--part", part]).exits(code::UNKNOWN);
+    }
+    std::fs::remove_file(place.path("s.toml")).unwrap();
+    place.run(&["merge", "out/services/s"]).exits(code::UNKNOWN);
 }
 
 fn journal(place: &Place) -> String {

@@ -272,3 +272,40 @@ fn a_token_stops_its_own_operation_and_no_other() {
         });
     }
 }
+
+#[test]
+fn no_interface_passes_a_sweep_of_a_file_that_misses_its_objective() {
+    use faultlab::explore::mix::Mix;
+    use faultlab::testing::{Test, TestFailure};
+
+    for (errors, verdict, word) in [("0%", Verdict::Pass, "pass"), ("20%", Verdict::Unknown, "unknown")] {
+        let text = format!(
+            "title = 'T'\npattern = 'services'\nduration = '2s'\nconfig.services.shop.errors = '{errors}'\n\
+            expect.success_rate = '>= 99%'"
+        );
+        let loaded = ops::load(patterns::ALL, Source::new("s.toml", &text), &Limits::default()).unwrap();
+        // None of these seeds runs the file as written.
+        for mix in [Mix::default(), "calm".parse().unwrap()] {
+            let mut options = ops::sweep::Options::default();
+            options.seeds = 0..6;
+            options.mix = Some(mix);
+            let swept = ops::sweep(&loaded, &options, &mut Control::default()).unwrap();
+            assert_eq!((swept.verdict(), swept.tally.verdict()), (verdict, verdict), "{errors} {mix}");
+        }
+        let request = json!({ "do": "sweep", "source": { "text": text }, "seeds": 6 }).to_string();
+        let answer = Simulator::new(patterns::ALL).answer(&request, &mut |_| true);
+        assert!(answer.contains(&format!("\"verdict\":\"{word}\"")), "{answer}");
+
+        let test = Test::of(&patterns::services::Services).scenario(&text).seeds(6);
+        if verdict == Verdict::Pass {
+            test.check();
+            test.as_written().check();
+            continue;
+        }
+        assert!(matches!(test.run(), Err(TestFailure::Scenario(why)) if why.contains("success_rate")));
+        test.clone().only(&["no-panic"]).check();
+        let test = test.as_written();
+        assert!(matches!(test.run(), Err(TestFailure::Broken(broken)) if broken.property == "success_rate"));
+        assert!(test.must_break("success_rate").card.contains("expected success_rate >= 99%"));
+    }
+}

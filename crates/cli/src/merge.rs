@@ -154,8 +154,7 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         let drawn = (header.mix.parse().ok()?, header.order.parse().ok()?);
         let now = Header::new(&*scenario, &header.file, &text, drawn, header.part(), header.shard);
         let now = now.with_programs(programs::digests(&*scenario)).probed_like(header, &*scenario);
-        let explain = || Explanation::of(file, &*scenario, drawn, header.part().start, tally);
-        now.difference(header).is_none().then(|| explain().with_seeds(&*scenario, header.seeds))
+        now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
     };
     let programs = if header.pattern == "process" { " or one of its programs" } else { "" };
     let cause = format!("{}{programs} is missing or has changed since the sweep", file.display());

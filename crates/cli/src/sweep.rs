@@ -168,6 +168,7 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     let header = header(arguments, scenario, &loaded.text(), mix, count)?;
     let mut options = sweep::Options::default();
     options.seeds = header.part();
+    options.total = Some(count);
     options.mix = Some(mix);
     options.fail_fast = arguments.fail_fast;
     let mut earlier = Swept::begin(&loaded, &options, &Limits::default())?;
@@ -280,7 +281,7 @@ fn finish(
     let tally = &swept.tally;
     let complete = !swept.was_interrupted;
     let explain = || Explanation::of(&arguments.file, scenario, (mix, arguments.order), subject.from, tally);
-    let explanation = if complete { explain().with_seeds(scenario, header.seeds) } else { Explanation::default() };
+    let explanation = if complete { explain() } else { Explanation::default() };
     let folder = folder(arguments, scenario);
     let shown = Shown {
         file: &arguments.file,

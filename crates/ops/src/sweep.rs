@@ -15,6 +15,8 @@ use std::ops::{ControlFlow, Range};
 pub struct Options {
     /// All seeds of the sweep: by default the first thousand.
     pub seeds: Range<u64>,
+    /// If these seeds are one part of a sweep: how many all parts have together.
+    pub total: Option<u64>,
     /// The shares of the classes of plans, in place of the pattern's own.
     pub mix: Option<Mix>,
     /// Whether the sweep ends at its first failure.
@@ -25,7 +27,7 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { seeds: 0..1_000, mix: None, fail_fast: false, earlier: None }
+        Self { seeds: 0..1_000, total: None, mix: None, fail_fast: false, earlier: None }
     }
 }
 
@@ -106,7 +108,7 @@ impl Swept {
 
 /// Draws a plan for each seed and runs it. The seed and the class of the source play no part.
 ///
-/// Bounds in `[expect]` apply only to the seeds that run the file as written.
+/// Bounds in `[expect]` apply only to the seeds that run the file as written. If the file's own seed misses one, the sweep is no pass.
 ///
 /// # Errors
 /// If the earlier sweep is not the beginning of this one, the limits forbid the scenario, or the token is cancelled.
@@ -136,7 +138,8 @@ pub fn sweep(loaded: &Loaded, options: &Options, control: &mut Control) -> Resul
             tally = earlier.tally.clone();
         }
         if announce(&tally, control).is_continue() {
-            sweep.run(next_seed(&tally)..seeds.end, &|| false, &mut |outcome| {
+            let total = options.total.unwrap_or(subject.seeds);
+            sweep.judge(next_seed(&tally)..seeds.end, total, &|_| true, &mut |outcome| {
                 control.report(Progress::Outcome(&outcome))?;
                 tally.add(&outcome);
                 announce(&tally, control)

@@ -264,6 +264,11 @@ pub trait AnyScenario: Send + Sync {
     fn as_any(&self) -> Option<&dyn Any> {
         None
     }
+    /// If its seeds are the numbers of plans that have faults in every class: how many of them a sweep must run at least.
+    #[doc(hidden)]
+    fn numbered_plans(&self) -> Option<u64> {
+        None
+    }
     /// The plan that a seed leads to: a scenario of its own. Of which order its messages come, if the file does not say it, is drawn
     /// from `orders`.
     fn draw(&self, class: Class, orders: Orders, seed: u64) -> Box<dyn AnyScenario>;

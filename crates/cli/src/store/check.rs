@@ -8,11 +8,13 @@ use crate::output::{self, BAD, BOLD, Failure, GOOD, styled};
 use crate::{Exit, Result, consent, files, programs, progress, run};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Time;
-use faultlab_ops::{self as ops, Limits, Loaded, Progress, Source};
+use faultlab_ops::{Limits, Loaded, Source};
 use faultlab_render::text::Dictionary;
-use faultlab_scenario::{AnyScenario, Class, Problem, RunOptions};
+use faultlab_scenario::{AnyScenario, Class, Orders, Problem, RunOptions};
 use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::outcome::Outcome;
+use faultlab_search::explore::parallel::cores;
+use faultlab_search::explore::sweep::Sweep;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
@@ -98,21 +100,18 @@ impl<'a> Checker<'a> {
     ) -> Result<Runs> {
         files::check_results(&folder_of(stage), |_| true)?;
         let loaded = self.load(stage, scenario, Class::Written, 0)?;
-        let mut options = ops::sweep::Options::default();
-        options.seeds = seeds;
         let is_random = !scenario.tolerates.is_empty();
-        options.mix = Some(if is_random { MIX.parse().expect("it is a mix") } else { Mix::only(Class::Written) });
+        let mix = if is_random { MIX.parse().expect("it is a mix") } else { Mix::only(Class::Written) };
+        let sweep = Sweep { scenario: loaded.scenario(), mix, orders: Orders::default(), jobs: cores() };
         let mut outcomes = Vec::new();
         let bar = progress::spinner();
-        let follow = |progress: Progress<'_>| {
-            let Progress::Outcome(outcome) = progress else { return progress::stop_if(false) };
-            outcomes.push(outcome.clone());
+        sweep.run(seeds, &|| false, &mut |outcome| {
+            let is_last = outcome.verdict != Verdict::Pass || is_enough(&outcome);
+            outcomes.push(outcome);
             bar.set_message(format!("{}: {}", scenario.name, count(outcomes.len() as u64, "run")));
-            progress::stop_if(outcome.verdict != Verdict::Pass || is_enough(outcome))
-        };
-        let swept = ops::sweep(&loaded, &options, &mut progress::control(None).with_progress(follow));
+            progress::stop_if(is_last)
+        });
         bar.finish_and_clear();
-        swept?;
         let Some(failed) = outcomes.last().filter(|outcome| outcome.verdict != Verdict::Pass) else {
             let runs = self.words.fill("runs: {1}", &[&outcomes.len().to_string()]);
             output::result(&format!("  {} {:24}{runs}\n", styled(GOOD, "✓"), scenario.name))?;

@@ -1,12 +1,11 @@
 //! What a report says beyond the journal. It takes the scenario, whose plans are drawn again.
 
 use crate::text;
-use faultlab_check::{Kind, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_programs::Scenario;
-use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, Status, WeakSetting};
+use faultlab_scenario::{AnyScenario, Orders, RunOptions, WeakSetting};
 use faultlab_search::explore::mix::Mix;
-use faultlab_search::explore::tally::{Example, NO_FAULT, Tally};
+use faultlab_search::explore::tally::{Example, Tally};
 use faultlab_search::explore::varied;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -28,8 +27,6 @@ pub(crate) struct Explanation {
     pub(super) has_processes: bool,
     /// Why a sweep of programs has met other faults than its file suggests.
     pub(super) warning: Option<&'static str>,
-    /// Why the sweep is no pass even if its tally is one.
-    pub(super) gap: Option<String>,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -80,7 +77,6 @@ impl Explanation {
         let programs = Scenario::of(scenario);
         Self {
             warning: programs.is_some_and(Scenario::ignores_tolerates).then_some(IGNORED_TOLERATES),
-            gap: gap(scenario, mix, tally),
             cards: cards(file, scenario, orders, tally),
             varied,
             doubts: doubts(scenario, orders, tally),
@@ -88,13 +84,6 @@ impl Explanation {
             profile: text::profiles::in_words(scenario, |kind| tally.has_injected(kind)),
             has_processes: programs.is_some_and(Scenario::is_in_simulated_time),
         }
-    }
-
-    /// The same for a sweep whose parts have so many seeds together. It is no pass if they leave crash points out.
-    pub(crate) fn with_seeds(mut self, scenario: &dyn AnyScenario, seeds: u64) -> Self {
-        let all = Scenario::of(scenario).and_then(Scenario::runs_of_crash_points).filter(|all| seeds < *all);
-        self.gap = all.map(|all| format!("only {seeds} of the {all} runs of --crash-points were made")).or(self.gap);
-        self
     }
 
     /// The card of a property that broke first under some seed.
@@ -185,26 +174,4 @@ fn doubts(scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> BTreeMap
         doubts.extend(names.into_iter().filter_map(doubt));
     }
     doubts
-}
-
-fn gap(scenario: &dyn AnyScenario, mix: Mix, tally: &Tally) -> Option<String> {
-    if tally.verdict() != Verdict::Pass {
-        return None;
-    }
-    // The plans of a guided sweep have faults although their class is `written`.
-    if Scenario::of(scenario).is_some_and(Scenario::is_guided) && !tally.has_injected_any() {
-        return Some(NO_FAULT.into());
-    }
-    // Some bounds apply only to the file's own seed, and in a short sweep chance may leave out the class that judges the others.
-    let is_judged = tally.classes().contains_key(&Class::Written) && !scenario.document().0.contains_key("expect");
-    if is_judged || mix.classes().all(|(class, _)| class != Class::Written) {
-        return None;
-    }
-    let own = scenario.run(&RunOptions::default());
-    let bounds = own.expectations.iter().filter(|bound| bound.status == Status::Unmet).map(|bound| bound.name.as_str());
-    let broken = own.properties.iter().filter(|it| it.status == Status::Unmet && it.judged.claim.kind == Kind::Settles);
-    let name = bounds
-        .chain(broken.map(|it| it.judged.claim.name))
-        .find(|name| scenario.violates().iter().all(|it| it != name))?;
-    Some(format!("no seed failed, but `faultlab run` fails on {name}"))
 }

@@ -153,13 +153,13 @@ impl Shown<'_> {
 
     /// Why the runs prove too little for a pass. Beside a failure that does not matter.
     fn gap(&self) -> Option<String> {
-        self.tally.gap().or_else(|| self.explanation.gap.clone()).filter(|_| self.tally.verdicts().failed == 0)
+        self.tally.gap().filter(|_| self.tally.verdicts().failed == 0)
     }
 
     /// The verdict of the whole sweep: unknown if nothing failed but some seeds were not run, or the runs prove too little.
     pub(super) fn verdict(&self) -> Verdict {
         match self.tally.verdict() {
-            Verdict::Pass if !self.complete || self.explanation.gap.is_some() => Verdict::Unknown,
+            Verdict::Pass if !self.complete => Verdict::Unknown,
             verdict => verdict,
         }
     }

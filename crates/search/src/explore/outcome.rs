@@ -45,6 +45,9 @@ pub struct Outcome {
     /// Whether it put no property to the test but `no-panic`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_vacuous: bool,
+    /// Why its sweep is no pass, unless another seed has no gap. It stands here so that a journal alone gives the verdict.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap: Option<String>,
     /// The properties that could not be decided.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown: Vec<String>,
@@ -144,6 +147,7 @@ impl Outcome {
             others: broken.map(|broken| broken.property).collect(),
             missed,
             is_vacuous: !has_bounds && !judged().filter(counts).any(|judged| is_tested(judged.claim.name)),
+            gap: None,
             unknown,
             sometimes: sometimes.map(|judged| (judged.claim.name.to_owned(), happened(judged))).collect(),
             events: stats.events,
@@ -189,6 +193,7 @@ impl Outcome {
             others: Vec::new(),
             missed: Vec::new(),
             is_vacuous: false,
+            gap: None,
             unknown: Vec::new(),
             sometimes: BTreeMap::new(),
             events: 0,
@@ -214,6 +219,11 @@ impl Outcome {
     /// The properties that broke, the first one first.
     pub fn broken(&self) -> impl Iterator<Item = &str> {
         self.first.iter().map(|first| first.property.as_str()).chain(self.others.iter().map(String::as_str))
+    }
+
+    /// The same, and then the objectives that it missed.
+    pub(crate) fn violated(&self) -> impl Iterator<Item = &str> {
+        self.broken().chain(self.missed.iter().map(|bound| bound.property.as_str()))
     }
 }
 

@@ -10,7 +10,10 @@
 use super::mix::Mix;
 use super::outcome::Outcome;
 use super::parallel;
-use faultlab_scenario::{AnyScenario, Orders};
+use super::tally::NO_FAULT;
+use faultlab_check::Kind;
+use faultlab_scenario::{AnyScenario, Orders, RunOptions, Status};
+use std::cell::LazyCell;
 use std::ops::{ControlFlow, Range};
 
 /// What is swept.
@@ -38,5 +41,42 @@ impl Sweep<'_> {
         let run = |seed| Outcome::guarded(self.scenario, self.mix.class(seed), self.orders, seed);
         let mut hand_over = |_, outcome| if stop() { ControlFlow::Break(()) } else { hear(outcome) };
         seeds.is_empty() || !stop() && parallel::in_order(seeds, self.jobs, &run, &mut hand_over).is_continue()
+    }
+
+    /// As [`run`](Self::run), for a sweep that is to have a verdict: an outcome that violates nothing has its [`gap`](Outcome::gap).
+    /// All parts of the sweep together have `total` seeds, and `counts` selects the properties and bounds that matter.
+    pub fn judge(
+        &self,
+        seeds: Range<u64>,
+        total: u64,
+        counts: &dyn Fn(&str) -> bool,
+        hear: &mut dyn FnMut(Outcome) -> ControlFlow<()>,
+    ) {
+        // Each of these may take a run.
+        let plans = LazyCell::new(|| self.scenario.numbered_plans());
+        let own_seed = LazyCell::new(|| self.gap_of_own_seed(counts));
+        self.run(seeds, &|| false, &mut |mut outcome| {
+            if !outcome.violated().any(counts) {
+                outcome.gap = match *plans {
+                    Some(all) if total < all => {
+                        Some(format!("only {total} of the {all} runs of --crash-points were made"))
+                    }
+                    Some(_) if outcome.troubles.is_empty() => own_seed.clone().or(Some(NO_FAULT.into())),
+                    _ => own_seed.clone(),
+                };
+            }
+            hear(outcome)
+        });
+    }
+
+    /// Some bounds apply only to the file's own seed, and chance or the mix may leave out the class that judges the others.
+    fn gap_of_own_seed(&self, counts: &dyn Fn(&str) -> bool) -> Option<String> {
+        let own = self.scenario.run(&RunOptions::default());
+        let bounds = own.expectations.iter().map(|bound| (bound.name.as_str(), bound.status));
+        let recovery = own.properties.iter().filter(|it| it.judged.claim.kind == Kind::Settles);
+        let all = bounds.chain(recovery.map(|it| (it.judged.claim.name, it.status)));
+        let mut unmet = all.filter(|(_, status)| matches!(status, Status::Unmet | Status::Unknown));
+        let (name, _) = unmet.find(|(name, _)| counts(name) && self.scenario.violates().iter().all(|it| it != name))?;
+        Some(format!("the scenario does not pass {name} under its own seed; `faultlab run` says why"))
     }
 }

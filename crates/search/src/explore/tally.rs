@@ -26,6 +26,8 @@ pub struct Tally {
     events: u128,
     idle: u64,
     vacuous: u64,
+    /// The gap of the first seed, as long as all seeds have one.
+    gap: Option<String>,
     warnings: Warnings,
     /// Under how many seeds each property was not tested.
     untested: BTreeMap<String, u64>,
@@ -40,8 +42,7 @@ pub struct Tally {
 const SAMPLES: usize = 8;
 
 /// The [gap](Tally::gap) of a sweep whose faults all missed.
-#[doc(hidden)]
-pub const NO_FAULT: &str =
+pub(super) const NO_FAULT: &str =
     "no fault had an effect in any seed; run more seeds, or for real programs check `tolerates` in [config]";
 
 /// How one measure is spread over seeds.
@@ -124,6 +125,9 @@ pub struct Trouble {
 impl Tally {
     /// Takes in one outcome.
     pub fn add(&mut self, outcome: &Outcome) {
+        if self.classes.is_empty() || outcome.gap.is_none() {
+            self.gap.clone_from(&outcome.gap);
+        }
         let verdicts = self.classes.entry(outcome.class).or_default();
         verdicts.seeds += 1;
         verdicts.failed += u64::from(outcome.verdict == Verdict::Fail);
@@ -169,7 +173,7 @@ impl Tally {
     }
 
     fn add_properties(&mut self, outcome: &Outcome) {
-        for name in outcome.broken().chain(outcome.missed.iter().map(|bound| bound.property.as_str())) {
+        for name in outcome.violated() {
             let property = entry(&mut self.properties, name);
             property.broken += 1;
             *property.by_class.entry(outcome.class).or_default() += 1;
@@ -276,11 +280,6 @@ impl Tally {
         self.troubles.contains_key(kind)
     }
 
-    /// Whether any fault had an effect under some seed.
-    pub fn has_injected_any(&self) -> bool {
-        !self.troubles.is_empty()
-    }
-
     fn missing(&self, drawn: bool) -> impl Iterator<Item = &'static str> {
         troubles::kinds().filter(move |kind| troubles::is_drawn(kind) == drawn && !self.has_injected(kind))
     }
@@ -316,10 +315,10 @@ impl Tally {
         let has_drawn_faults = self.classes.keys().any(|class| *class > Class::Calm);
         if seeds > 0 && self.vacuous == seeds {
             Some("no seed tested any guarantee; `faultlab run` says why".into())
-        } else if has_drawn_faults && !self.has_injected_any() {
+        } else if has_drawn_faults && self.troubles.is_empty() {
             Some(NO_FAULT.into())
         } else {
-            None
+            self.gap.clone()
         }
     }
 

@@ -49,7 +49,7 @@
 //!
 //! **What counts.** All *always* and *at end* properties, for every seed. A *sometimes* property must have happened under one seed
 //! at least, or the test has looked at nothing. A run that could not be judged to its end fails the test as well: not knowing
-//! is not passing.
+//! is not passing. Bounds in `[expect]` count as in `faultlab sweep`, and runs that prove too little for its pass fail a test.
 
 pub mod conversations;
 mod drive;
@@ -304,7 +304,7 @@ impl Test {
         self.mix.unwrap_or_else(|| if self.drives { Mix::only(Class::Written) } else { Mix::default() })
     }
 
-    /// The properties that count; all of them if not said. `no-panic` always does.
+    /// The properties and bounds that count; all of them if not said. `no-panic` always does.
     pub fn only(mut self, properties: &[&str]) -> Self {
         self.only = properties.iter().map(|name| (*name).to_owned()).collect();
         self

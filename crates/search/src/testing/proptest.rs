@@ -83,6 +83,7 @@ impl Test {
                 file: None,
             })));
         }
+        self.missed(&*scenario, &outcome).map_or(Ok(()), Err)?;
         match outcome.verdict {
             Verdict::Unknown => Err(TestFailure::Unknown { seed, class, properties: outcome.unknown }),
             _ => Ok(Passed { seeds: seed..seed + 1, events: outcome.events }),

@@ -5,16 +5,15 @@ use super::outcome::{Broken, Found, Passed, TestFailure};
 use super::regressions::{self, Regressions};
 use super::{EVENTS, MOST_SEEDS, SEEDS, Test, again, page, repeat};
 use crate::explore::outcome::Outcome;
-use crate::explore::parallel::cores;
+use crate::explore::parallel::{cores, stop_if};
 use crate::explore::shrink::{self, Budget, ShrinkError, Shrunk};
 use crate::explore::sweep::Sweep;
+use crate::explore::tally::Tally;
 use crate::explore::varied;
-use crate::explore::warnings::Warnings;
 use faultlab_check::exhaustive::replay::FOLLOWED;
 use faultlab_check::{NO_PANIC, Verdict, former};
-use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, FOUND_BY_TEST, Orders, RunOptions};
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 impl Test {
@@ -29,23 +28,24 @@ impl Test {
         let scenario = self.scenario_of_this_test()?;
         self.know_properties(&*scenario)?;
         repeat::verify(&*scenario, self.shares(), seeds.clone().take(self.repeats as usize))?;
-        let enough = count.is_none().then_some(from + SEEDS);
-        let mut seen = Seen {
-            test: self,
-            failed: None,
-            unknown: None,
-            happened: OrderedMap::new(),
-            warnings: Warnings::default(),
-            events: 0,
-            end: from,
-            enough,
-        };
         let sweep = Sweep { scenario: &*scenario, mix: self.shares(), orders: Orders::default(), jobs: cores() };
-        sweep.run(seeds, &|| false, &mut |outcome| seen.hear(outcome));
-        if let Some(failed) = seen.failed {
-            return Err(self.tell(&*scenario, &failed, kept));
+        let (mut tally, mut failed, mut unknown) = (Tally::default(), None, None);
+        let counts = |name: &str| self.counts(name);
+        // The first failure ends the sweep; a run that could not be judged is reported only if nothing fails.
+        sweep.judge(seeds, count.unwrap_or(MOST_SEEDS), &counts, &mut |outcome| {
+            tally.add(&outcome);
+            if outcome.violated().any(counts) {
+                failed = Some(outcome);
+            } else if outcome.verdict == Verdict::Unknown || outcome.unknown.iter().any(|name| counts(name)) {
+                unknown.get_or_insert(outcome);
+            }
+            let is_enough = count.is_none() && tally.verdicts().seeds >= SEEDS && tally.events() >= EVENTS.into();
+            stop_if(failed.is_some() || is_enough)
+        });
+        if let Some(failed) = failed {
+            return Err(self.missed(&*scenario, &failed).unwrap_or_else(|| self.tell(&*scenario, &failed, kept)));
         }
-        if let Some(doubt) = seen.unknown {
+        if let Some(doubt) = unknown {
             if let Some(said) = doubt.our_fault {
                 return Err(TestFailure::Ours { seed: doubt.seed, class: doubt.class, said });
             }
@@ -54,13 +54,30 @@ impl Test {
             }
             return Err(TestFailure::Unknown { seed: doubt.seed, class: doubt.class, properties: doubt.unknown });
         }
-        if let Some((claim, _)) = seen.happened.iter().find(|(_, happened)| !**happened) {
-            return Err(TestFailure::Vacuous { claim: claim.clone(), seeds: seen.end - from });
+        let seeds = tally.verdicts().seeds;
+        if let Some(claim) = tally.never_happened().find(|claim| counts(claim)) {
+            return Err(TestFailure::Vacuous { claim: claim.into(), seeds });
         }
-        for warning in seen.warnings.commonest_first() {
-            eprintln!("note in {} of {} seeds: {}", warning.seeds, seen.end - from, warning.text);
+        if let Some(gap) = tally.gap() {
+            return Err(TestFailure::Scenario(format!("these runs prove too little: {gap}")));
         }
-        Ok(Passed { seeds: from..seen.end, events: seen.events })
+        for warning in tally.warnings() {
+            eprintln!("note in {} of {seeds} seeds: {}", warning.seeds, warning.text);
+        }
+        Ok(Passed { seeds: from..from + seeds, events: tally.events() as u64 })
+    }
+
+    /// The failure of a seed that has missed an objective and broken no property. It is neither shrunk nor kept, because a
+    /// bound is about the whole scenario.
+    pub(super) fn missed(&self, scenario: &dyn AnyScenario, outcome: &Outcome) -> Option<TestFailure> {
+        let bound = outcome.missed.iter().find(|bound| self.counts(&bound.property) && self.broken(outcome).is_none())?;
+        Some(TestFailure::Broken(Box::new(Broken {
+            found: Found::Now { seed: outcome.seed, class: outcome.class },
+            property: bound.property.clone(),
+            card: bound.seen.clone(),
+            scenario: scenario.draw(outcome.class, Orders::default(), outcome.seed).document().text(&[]),
+            file: None,
+        })))
     }
 
     /// What the test says, as text and as values.
@@ -100,7 +117,8 @@ impl Test {
             return Ok(());
         }
         let report = scenario.run(&RunOptions::default());
-        let known: Vec<_> = report.properties.iter().map(|property| property.judged.claim.name).collect();
+        let mut known: Vec<_> = report.properties.iter().map(|property| property.judged.claim.name).collect();
+        known.extend(report.expectations.iter().map(|bound| bound.name.as_str()));
         match self.only.iter().find(|only| !known.iter().any(|property| self.means(only, property))) {
             None => Ok(()),
             Some(only) => {
@@ -292,42 +310,4 @@ fn card_with(
         .map(|failure| scenario.card_with(failure, facts, replay))
         .unwrap_or_default();
     card + &page.map(|name| page::line(scenario, &report, name)).unwrap_or_default()
-}
-
-/// What a sweep has come to.
-struct Seen<'a> {
-    test: &'a Test,
-    failed: Option<Outcome>,
-    unknown: Option<Outcome>,
-    happened: OrderedMap<String, bool>,
-    warnings: Warnings,
-    events: u64,
-    /// The seed after the last one that was heard of.
-    end: u64,
-    /// From this seed on the events that were handled may be enough.
-    enough: Option<u64>,
-}
-
-impl Seen<'_> {
-    /// The first failure ends the sweep; a run that could not be judged is reported only if nothing fails.
-    fn hear(&mut self, outcome: Outcome) -> ControlFlow<()> {
-        self.events += outcome.events;
-        self.warnings.add(&outcome);
-        self.end = outcome.seed + 1;
-        for (claim, happened) in outcome.sometimes.iter().filter(|(claim, _)| self.test.counts(claim)) {
-            *self.happened.entry(claim.clone()).or_default() |= happened;
-        }
-        if self.test.broken(&outcome).is_some() {
-            self.failed = Some(outcome);
-            return ControlFlow::Break(());
-        }
-        // A test does not judge bounds, so a missed one must not hide a property that is unknown.
-        if outcome.verdict == Verdict::Unknown || outcome.first.is_none() && !outcome.unknown.is_empty() {
-            self.unknown.get_or_insert(outcome);
-        }
-        if self.enough.is_some_and(|enough| self.end >= enough) && self.events >= EVENTS {
-            return ControlFlow::Break(());
-        }
-        ControlFlow::Continue(())
-    }
 }

@@ -141,7 +141,7 @@ fn findings(swept: &Swept, asked_seeds: u64) -> String {
     if let Some(fault) = tally.our_fault() {
         let _ = writeln!(out, "? an error in faultlab stopped seed {}: {}", fault.seed, fault.said);
     }
-    if let Some(gap) = tally.gap() {
+    if let Some(gap) = tally.gap().filter(|_| failed == 0) {
         let _ = writeln!(out, "? {gap}");
     }
     out + "Bounds in [expect] apply only to the seeds that run the file as written.\n"
