@@ -231,6 +231,9 @@ fn a_run_that_may_not_repeat_says_so() {
     // The number of a pipe's inode is among the few things that a program still learns from the real machine.
     let place = Place::with(&[("s.toml", &scenario("unique-ids", "inode", ""))]);
     says(&place.run(&["run", "s.toml", "--verify", "--no-page"]).exits(3), "something that is not simulated");
+    // This trace ends before the first inode.
+    let place = Place::with(&[("s.toml", &scenario("unique-ids", "inode", "limits.trace = 3"))]);
+    says(&place.run(&["run", "s.toml", "--verify", "--no-page"]).exits(3), "The digests differ");
 }
 
 #[test]

@@ -9,6 +9,7 @@ fn a_run_is_verified_in_a_fresh_process_which_leaves_nothing_behind() {
     assert!(ran.err.contains("Verified: a fresh process made the same"), "{}", ran.err);
     assert!(!place.tree().iter().any(|name| name.contains(".tmp")), "{:?}", place.tree());
     place.run(&["run", "good.toml", "--verify", "--class", "swarm", "--order", "pos"]).exits(code::PASSED);
+    place.run(&["run", "good.toml", "--verify", "--set", "limits.trace=20"]).exits(code::PASSED);
 }
 
 #[test]

@@ -53,8 +53,12 @@ pub(super) fn compare(left: &Path, right: &Path) -> super::Result<Difference> {
 
 /// Whether the run of a trace reached its limit of events. Only the summary beside it says so.
 fn was_stopped(trace: &Path) -> bool {
-    let summary = std::fs::read(trace.with_file_name("summary.json")).unwrap_or_default();
-    serde_json::from_slice::<serde_json::Value>(&summary).is_ok_and(|summary| summary["end"] == "event-limit")
+    summary(trace).is_some_and(|summary| summary["end"] == "event-limit")
+}
+
+/// The `summary.json` beside a trace.
+pub(super) fn summary(trace: &Path) -> Option<serde_json::Value> {
+    serde_json::from_slice(&std::fs::read(trace.with_file_name("summary.json")).ok()?).ok()
 }
 
 /// Opens a trace, or that of the folder which a run left; says where it lies.

@@ -11,13 +11,17 @@ use faultlab_scenario::{Class, Orders};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Runs the scenario again in a fresh process and compares its trace with the one in `folder`.
+/// Runs the scenario again in a fresh process and compares its trace and its digest with those in `folder`.
 pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder: &Path) -> super::Result {
     let again = tether::Folder::new().map_err(|trouble| failed(&trouble.to_string()))?;
     let trace = run_again(scenario, seed, drawn, &again.path().join("out"))?;
-    let found = diff::compare(&folder.join("trace.jsonl"), &trace)?;
-    if found.is_none() {
-        let text = format!("Verified: a fresh process made the same {} records", found.common);
+    let first = folder.join("trace.jsonl");
+    let found = diff::compare(&first, &trace)?;
+    // A trace ends at its limit, but the digest covers the whole run.
+    let digest = |trace| diff::summary(trace).map(|summary| summary["digest"].to_string());
+    let (a, b) = digest(&first).zip(digest(&trace)).ok_or_else(|| failed("its summary.json cannot be read"))?;
+    if found.is_none() && a == b {
+        let text = format!("Verified: a fresh process made the same {} records and the same digest", found.common);
         output::note(&styled(GOOD, &text));
         return Ok(Exit::Passed);
     }
@@ -28,7 +32,12 @@ pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder:
         None => "this is a fault of faultlab or of the pattern",
     };
     output::note(&format!("The run is not deterministic; {cause}. A is the first run, B the second."));
-    output::note(diff::describe(&found).trim_end());
+    if found.is_none() {
+        output::note(&format!("The digests differ after the {} records of the trace: A {a}, B {b}", found.common));
+        output::note("Raise `trace` in [limits] to see where the runs part.");
+    } else {
+        output::note(diff::describe(&found).trim_end());
+    }
     Ok(Exit::OurFault)
 }
 
