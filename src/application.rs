@@ -30,7 +30,7 @@ use crate::testing::Test;
 use faultlab_programs::{Process, Scenario, commands};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::{env, fs, iter, thread};
+use std::{env, iter, thread};
 
 /// A run of real programs takes a thousand times as long as one of actors, so a test has fewer.
 const SEEDS: u64 = 100;
@@ -71,7 +71,7 @@ pub fn init() {
 pub fn test(scenario: impl AsRef<Path>, binaries: &[&str]) -> Test {
     assert!(IS_INITIALIZED.load(Ordering::Relaxed), "{NEEDS_MAIN}");
     let file = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from).unwrap_or_default().join(scenario);
-    let text = match fs::read_to_string(&file) {
+    let text = match faultlab_scenario::read_text(&file) {
         Ok(text) => text,
         Err(error) => panic!("{} cannot be read: {error}\n  help: give its path from Cargo.toml", file.display()),
     };

@@ -79,7 +79,7 @@ pub use reading::diagnostic::help_for;
 pub use reading::diagnostic::{MOST_PROBLEMS, nearest};
 pub use reading::diagnostic::{Problem, ScenarioError};
 #[doc(hidden)]
-pub use reading::encoding::{MOST_BYTES, decode, text_of};
+pub use reading::encoding::{MOST_BYTES, decode, read_text, text_of};
 #[doc(hidden)]
 pub use reading::excerpt::Excerpt;
 #[doc(hidden)]

@@ -6,7 +6,7 @@ use crate::exercises::FOLDER;
 use crate::folder::Folder;
 use crate::language::Language;
 use crate::{ALL, Lesson};
-use std::fs;
+use faultlab_scenario::read_text;
 use std::ops::Deref;
 use std::path::PathBuf;
 
@@ -103,8 +103,8 @@ impl Lab<'_> {
                 ));
             }
             let path = self.exercises.prepare(answer.lesson, answer.language)?;
-            let text = fs::read(&path).map_err(|error| format!("{} cannot be read: {error}", self.shown(&path)))?;
-            Ok(Source::new(answer.language, self.shown(&path), String::from_utf8_lossy(&text)))
+            let text = read_text(&path).map_err(|error| format!("{} cannot be read: {error}", self.shown(&path)))?;
+            Ok(Source::new(answer.language, self.shown(&path), text))
         };
         chosen.answers.iter().map(read).collect()
     }

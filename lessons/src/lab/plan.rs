@@ -5,7 +5,7 @@ use crate::exercises::write;
 use crate::folder::overlay;
 use crate::syllabus::Plan;
 use serde::Deserialize;
-use std::{fs, io};
+use std::io;
 use toml::Spanned;
 
 #[derive(Deserialize)]
@@ -35,7 +35,7 @@ impl Lab<'_> {
     /// Lets the scenarios of a project run the defences of the reader's plan. Without that file they run those of the lesson.
     pub(super) fn follow_plan(&self, chosen: &mut Chosen) -> Result<()> {
         let Some((plan, path)) = chosen.syllabus.plan.as_ref().zip(chosen.plan.as_ref()) else { return Ok(()) };
-        let text = match fs::read_to_string(path) {
+        let text = match faultlab_scenario::read_text(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
             text => text.map_err(|error| format!("{} cannot be read: {error}", self.shown(path)))?,
         };

@@ -4,7 +4,6 @@ use super::{Exit, Lab, Result};
 use crate::job::{Scene, Showing};
 use crate::part::YOURS;
 use faultlab_check::Verdict;
-use std::fs;
 use std::path::Path;
 
 /// What to run.
@@ -38,7 +37,7 @@ impl Lab<'_> {
         let version = &arguments.version;
         let scene = match name.strip_suffix(".toml") {
             Some(file) => {
-                let text = fs::read_to_string(self.here.join(name));
+                let text = faultlab_scenario::read_text(&self.here.join(name));
                 let text = text.map_err(|error| format!("{name} cannot be read: {error}"))?;
                 Scene { name: file.to_owned(), text, version: version.clone() }
             }

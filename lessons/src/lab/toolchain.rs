@@ -33,8 +33,9 @@ pub fn launch(lesson: &Lesson, source: &Source, file: &Path, folder: &Path) -> R
             update(&folder.join("host.js"), language.host())?;
             update(&folder.join("node.js"), include_str!("../language/hosts/node.js"))?;
             update(&folder.join("package.json"), "{ \"type\": \"module\" }\n")?;
+            update(&folder.join("answer.js"), &source.text)?;
             let mut node = Command::new("node");
-            node.arg("--max-old-space-size=512").arg(folder.join("node.js")).arg(file);
+            node.arg("--max-old-space-size=512").arg(folder.join("node.js")).arg(folder.join("answer.js"));
             node
         }
         Language::Rust => return Err("an answer in Rust needs no host".into()),

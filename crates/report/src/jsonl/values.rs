@@ -3,6 +3,8 @@
 //! We write one value a line. Other tools write a mark at the beginning of the file, blank lines, other line ends, or one value over many
 //! lines, as `jq` does. All of these are the same trace.
 
+use encoding_rs::UTF_8;
+use std::borrow::Cow;
 use std::io::{self, BufRead};
 
 /// A value that takes more bytes than this is none: a file without line ends must not fill the memory.
@@ -42,9 +44,6 @@ impl<R: BufRead> Values<R> {
             if begin == 0 {
                 self.begin = self.passed;
             }
-            if self.passed == 1 && self.buffer.starts_with(b"\xef\xbb\xbf") {
-                self.buffer.drain(..3);
-            }
             let line = self.buffer[begin..].trim_ascii();
             if begin == 0 && line.is_empty() {
                 self.buffer.clear();
@@ -56,12 +55,11 @@ impl<R: BufRead> Values<R> {
                 break;
             }
         }
-        let text = self.buffer.trim_ascii();
-        if text.is_empty() {
-            return Ok(None);
+        // JSON is UTF-8 by definition. The library copies the bytes only to replace malformed ones.
+        match UTF_8.decode_with_bom_removal(&self.buffer).0 {
+            Cow::Borrowed(text) => Ok(Some(text.trim_ascii()).filter(|text| !text.is_empty())),
+            Cow::Owned(_) => Err(io::Error::new(io::ErrorKind::InvalidData, "this is not UTF-8 text")),
         }
-        let text = std::str::from_utf8(text).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
-        Ok(Some(text))
     }
 }
 

@@ -5,6 +5,8 @@
 
 use super::foreign::{self, Unreadable};
 use encoding_rs::{UTF_8, WINDOWS_1252};
+use std::path::Path;
+use std::{fs, io};
 
 /// The largest scenario file. No real one is that long, and it is little enough to read from a wrong input, such as a device.
 #[doc(hidden)]
@@ -42,6 +44,13 @@ pub fn decode(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
         message: format!("{name}:{line}: this is not {} text", encoding.name()),
         help: "save the file as UTF-8, which Excel calls `CSV UTF-8`; if it is an archive, unpack it".into(),
     })
+}
+
+/// As [`fs::read_to_string`], by way of [`decode`].
+#[doc(hidden)]
+pub fn read_text(path: &Path) -> io::Result<String> {
+    let text = decode(&path.file_name().unwrap_or_default().to_string_lossy(), &fs::read(path)?);
+    text.map_err(|error| io::Error::other(format!("{}; save it as UTF-8", error.message)))
 }
 
 /// Carriage returns alone end lines too, as they did on old systems. Every position stays.

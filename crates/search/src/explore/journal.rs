@@ -7,7 +7,7 @@
 use super::mix::Mix;
 use super::outcome::Outcome;
 use faultlab_core::engine::digest::Digest;
-use faultlab_scenario::{AnyScenario, Orders};
+use faultlab_scenario::{AnyScenario, Orders, decode};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::io::{self, BufRead};
@@ -246,7 +246,7 @@ impl<R: BufRead> Reader<R> {
         self.sound
     }
 
-    /// The next whole line that is not blank. An editor may have put a mark before the first one.
+    /// The next whole line that is not blank.
     fn next(&mut self) -> io::Result<Option<&[u8]>> {
         loop {
             self.buffer.clear();
@@ -257,8 +257,7 @@ impl<R: BufRead> Reader<R> {
             self.line += 1;
             self.sound += self.buffer.len() as u64;
             if !self.buffer.trim_ascii().is_empty() {
-                let mark = if self.line == 1 { "\u{feff}".as_bytes() } else { b"" };
-                return Ok(Some(self.buffer.strip_prefix(mark).unwrap_or(&self.buffer)));
+                return Ok(Some(&self.buffer));
             }
         }
     }
@@ -269,8 +268,9 @@ impl<R: BufRead> Reader<R> {
     /// If the journal cannot be read, or its first line is something else.
     pub fn header(&mut self) -> Result<Option<Header>, BadJournal> {
         let Some(line) = self.next()? else { return Ok(None) };
+        let line = decode("sweep.jsonl", line).map_err(|error| BadJournal::Header(error.message))?;
         let value: serde_json::Value =
-            serde_json::from_slice(line).map_err(|error| BadJournal::Header(error.to_string()))?;
+            serde_json::from_str(&line).map_err(|error| BadJournal::Header(error.to_string()))?;
         match value.get("format_version").and_then(serde_json::Value::as_u64) {
             Some(format) if format != u64::from(FORMAT) => return Err(BadJournal::Format(format)),
             _ => {}

@@ -1,5 +1,6 @@
 //! Failures that are kept: a scenario file for each, in one folder for all tests of a package.
 
+use faultlab_scenario::read_text;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -41,7 +42,7 @@ impl Regressions {
         files.sort();
         files
             .into_iter()
-            .map(|file| read(&file).map(|text| (file.clone(), text)).map_err(|error| (file, error)))
+            .map(|file| read_text(&file).map(|text| (file.clone(), text)).map_err(|error| (file, error)))
             .collect()
     }
 
@@ -76,11 +77,6 @@ impl Regressions {
         draft.1.sync_all()?;
         fs::rename(draft.0, place)
     }
-}
-
-fn read(file: &Path) -> io::Result<String> {
-    let text = faultlab_scenario::decode(&file.display().to_string(), &fs::read(file)?);
-    text.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.message))
 }
 
 /// A file beside `place` that no other process writes.

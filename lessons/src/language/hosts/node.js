@@ -14,7 +14,7 @@ function checked(source) {
   }
 }
 
-const call = checked(fs.readFileSync(process.argv[2], 'utf8').replace(/^\uFEFF/, ''));
+const call = checked(fs.readFileSync(process.argv[2], 'utf8'));
 const buffer = Buffer.alloc(1 << 16);
 let request = '';
 // The lab waits for each reply, so blocking reads are the fastest.
