@@ -333,6 +333,23 @@ fn a_file_that_is_not_text_is_refused_wherever_it_is_met() {
 }
 
 #[test]
+fn a_mounted_file_that_is_not_text_is_refused_unless_it_is_a_program() {
+    let place = Place::new();
+    let command = "sh -c '/app/start && java -jar /app/web.jar -c /app/settings'";
+    place.write(
+        "compose.yml",
+        format!("services:\n  web: {{image: a, volumes: ['./app:/app'], command: \"{command}\"}}"),
+    );
+    place.write("app/start", b"\x7fELF\0\xff");
+    place.write("app/web.jar", b"PK\x03\x04\0\xff");
+    place.write("app/settings", "# Größe\n");
+    place.run(&["import", "compose.yml", "--no-check"]).exits(code::PASSED);
+    place.write("app/settings", b"\n# Gr\xf6\xdfe\n");
+    let said = place.run(&["import", "compose.yml", "--no-check"]).exits(code::BAD_INPUT).err;
+    assert!(said.contains("settings:2: this is not UTF-8 text"), "{said}");
+}
+
+#[test]
 fn properties_are_read_in_the_encoding_of_java() {
     let place = Place::new();
     let text = b"# N\xfacleos\nspring.application.name=shop\nserver.tomcat.threads.max=17\n";

@@ -12,6 +12,7 @@ use super::{Exit, catalogue, files, output};
 use faultlab_import::Kind;
 use faultlab_ops::Control;
 use faultlab_ops::import::{self, File};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 
 /// Write a scenario from traces, metrics, Kubernetes manifests or a compose file
@@ -117,7 +118,12 @@ fn beside(compose: &str, name: &str) -> Option<super::Result<String>> {
         names.sort();
         return Some(Ok(names.join("\n")));
     }
-    // A file without a dot in its name may be the program that a container starts.
-    let may_be_binary = !path.file_name()?.as_encoded_bytes().contains(&b'.');
-    path.is_file().then(|| bytes::text(&path, HELP)).filter(|text| text.is_ok() || !may_be_binary)
+    (path.is_file() && !is_program(&path)).then(|| bytes::text(&path, HELP))
+}
+
+/// Whether a file is an executable or a jar. A container's command names these beside its configuration.
+fn is_program(path: &Path) -> bool {
+    let mut start = [0; 4];
+    let read = std::fs::File::open(path).and_then(|mut file| file.read_exact(&mut start));
+    read.is_ok() && matches!(&start, b"\x7fELF" | b"PK\x03\x04")
 }
