@@ -73,8 +73,11 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                     part.on_result(&mut copy, now, ok);
                     part.may_pass(&mut copy, last)
                 };
-                let (ends, later) = (if ok { "succeeds" } else { "fails" }, millis(last.since(now)));
-                let what = format!("if an old request {ends} now, whether one passes {later} ms later");
+                let later = millis(last.since(now));
+                let what = match ok {
+                    true => format!("if an old request succeeds now, whether one passes {later} ms later"),
+                    false => format!("if an old request fails now, whether one passes {later} ms later"),
+                };
                 input.equal(&what, passes(&reference::Answer, right), passes(part, yours));
             }
         });
