@@ -110,8 +110,10 @@ impl Challenge {
         let weak: Vec<_> = situations.iter().flat_map(|it| it.scenario.weak_settings()).collect();
         for Outcome { goal, actual, met } in grade.goals.iter_mut().filter(|it| it.goal.name != "it-recovers") {
             if let Some(weak) = weak.iter().find(|weak| weak.explains(&goal.name)) {
-                (*met, *actual) = (false, format!("not guaranteed with {}: {}", weak.setting, weak.reason));
-                (grade.solved, grade.seed) = (false, None);
+                *met = false;
+                *actual = format!("not guaranteed with {}: {}", weak.setting, weak.reason);
+                grade.solved = false;
+                grade.seed = None;
                 grade.headline = "Not solved: the runs pass by luck, and these settings are not safe.".into();
             }
         }
