@@ -119,7 +119,7 @@ fn imbalance(trial: &Trial) -> Option<String> {
     })
 }
 
-/// A warning if the bottleneck had so few requests that chance moves its load by a tenth.
+/// A note if the bottleneck had so few requests that chance moves its load by a tenth.
 fn few_requests(trial: &Trial) -> Option<String> {
     let service = trial.bottleneck().filter(|service| (1..400).contains(&service.total.requests))?;
     let requests = service.total.requests;
@@ -131,7 +131,7 @@ fn few_requests(trial: &Trial) -> Option<String> {
     ))
 }
 
-/// A warning if a run ends in a storm of retries. Whether one begins is a matter of chance, and so of time.
+/// A note if a run ends in a storm of retries. Whether one begins is a matter of chance, and so of time.
 fn storm(trial: &Trial) -> Option<String> {
     let is_storm = |last: &Numbers| last.retries * 2 > last.requests && last.errors.timeout * 2 > last.ended();
     let service = trial.report.graph()?.services().iter().find(|it| it.slices.last().is_some_and(is_storm))?;

@@ -48,7 +48,7 @@ impl Checker<'_> {
         for paragraph in track::advice(mistake, words) {
             out += &format!("{FACT}{}\n", wrapped(&paragraph, FACT));
         }
-        out += &fact(&words.tr("Note"), &wrapped(&text::warnings(&report).join("; "), FACT));
+        out += &fact(&words.tr("Note"), &wrapped(&Vec::from_iter(report.stats.note_texts()).join("; "), FACT));
         output::result(&(out + "\n"))?;
 
         let folder = folder_of(stage);

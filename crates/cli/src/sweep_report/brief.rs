@@ -62,7 +62,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     out.push_str(&fact("Median run", &indented(&median(tally))));
     out.push_str(&fact("Not tried", &indented(&not_tried(shown))));
     out.push_str(&fact("Profile", &indented(&shown.explanation.profile)));
-    out.extend(shown.warnings().iter().map(|warning| fact("Note", &indented(warning))));
+    out.extend(shown.notes().iter().map(|note| fact("Note", &indented(note))));
     if shown.complete {
         let details =
             if shown.explanation.cards.is_empty() { shown.folder.to_path_buf() } else { shown.folder.join(CARDS) };

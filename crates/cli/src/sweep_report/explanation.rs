@@ -26,7 +26,7 @@ pub(crate) struct Explanation {
     /// Whether its nodes are programs in simulated time, which can have the faults of processes.
     pub(super) has_processes: bool,
     /// Why a sweep of programs has met other faults than its file suggests.
-    pub(super) warning: Option<&'static str>,
+    pub(super) note: Option<&'static str>,
 }
 
 /// How one property broke, in the seed with the fewest events under which it was the first.
@@ -76,7 +76,7 @@ impl Explanation {
         varied.iter_mut().for_each(|all| all.retain(|it| !matches!(&**it, "config.guided" | "config.crash_points")));
         let programs = Scenario::of(scenario);
         Self {
-            warning: programs.is_some_and(Scenario::ignores_tolerates).then_some(IGNORED_TOLERATES),
+            note: programs.is_some_and(Scenario::ignores_tolerates).then_some(IGNORED_TOLERATES),
             cards: cards(file, scenario, orders, tally),
             varied,
             doubts: doubts(scenario, orders, tally),

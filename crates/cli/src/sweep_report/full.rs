@@ -23,7 +23,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     let doubts = doubts.chain(shown.unpromised()).chain(never_tested_in_words(tally, &shown.subject.pattern));
     let profile = Some(&shown.explanation.profile).filter(|text| !text.is_empty());
     let doubts = doubts.chain(profile.map(|text| format!("Profile: {text}")));
-    for text in doubts.chain(shown.warnings().iter().map(|warning| format!("Note {warning}"))) {
+    for text in doubts.chain(shown.notes().iter().map(|note| format!("Note {note}"))) {
         let _ = writeln!(out, "{}\n", crate::layout::wrapped(&text, "  "));
     }
     our_faults(&mut out, tally);

@@ -18,7 +18,7 @@ use faultlab_core::engine::metrics::Histogram;
 use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
 use faultlab_scenario::Class;
 use faultlab_search::explore::statistics::wilson;
-use faultlab_search::explore::tally::{Measured, Subject, Summary, Tally, Verdicts, Warning};
+use faultlab_search::explore::tally::{Measured, Note, Subject, Summary, Tally, Verdicts};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
@@ -57,8 +57,8 @@ struct Json<'a> {
     /// Why the runs prove too little for a pass.
     #[serde(skip_serializing_if = "Option::is_none")]
     gap: Option<String>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    warnings: Vec<&'a Warning>,
+    #[serde(rename = "warnings", skip_serializing_if = "Vec::is_empty")]
+    notes: Vec<&'a Note>,
     /// The guarantees that no seed has tested.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     untested: Vec<&'a str>,
@@ -81,7 +81,7 @@ impl Shown<'_> {
             weak_settings,
             doubts: &self.explanation.doubts,
             gap: self.gap(),
-            warnings: self.tally.warnings(),
+            notes: self.tally.notes(),
             untested: text::never_tested(self.tally, &self.subject.pattern),
             unpromised: text::Unpromised::all(self.explanation.unpromised.clone()),
         }
@@ -113,10 +113,10 @@ impl Shown<'_> {
     }
 
     /// The notes of its runs.
-    fn warnings(&self) -> Vec<String> {
-        let tell = |warning: &Warning| format!("in {}: {}", count(warning.seeds, "seed"), warning.text);
-        let of_sweep = self.explanation.warning.iter().map(ToString::to_string);
-        of_sweep.chain(self.tally.warnings().into_iter().map(tell)).collect()
+    fn notes(&self) -> Vec<String> {
+        let tell = |note: &Note| format!("in {}: {}", count(note.seeds, "seed"), note.text);
+        let of_sweep = self.explanation.note.iter().map(ToString::to_string);
+        of_sweep.chain(self.tally.notes().into_iter().map(tell)).collect()
     }
 
     /// The sweep as a test for continuous integration.
@@ -144,7 +144,7 @@ impl Shown<'_> {
         }
     }
 
-    /// The warning if most runs completed almost no operation.
+    /// The note if most runs completed almost no operation.
     fn idle(&self) -> Option<String> {
         let (idle, seeds) = (self.tally.idle(), self.tally.verdicts().seeds);
         (2 * idle > seeds)

@@ -69,11 +69,6 @@ pub(super) fn quoted(text: &str) -> String {
     }
 }
 
-/// The notes of a run, which JSON calls `warnings`.
-pub(super) fn warnings(report: &RunReport) -> Vec<String> {
-    report.stats.note_texts().map(String::from).collect()
-}
-
 pub(super) fn verdict(verdict: Verdict) -> String {
     match verdict {
         Verdict::Pass => styled(GOOD, "PASS"),

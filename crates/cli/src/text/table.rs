@@ -1,7 +1,7 @@
 //! Several runs as a table: a row of numbers for each, and below it what broke.
 
 use super::columns::{Column, columns, fit};
-use super::{causes, setting, unpromised_in_words, verdict, warnings};
+use super::{causes, setting, unpromised_in_words, verdict};
 use crate::files;
 use crate::layout::{self, Columns, one_line, wrapped};
 use crate::numbers::{count, first_of};
@@ -174,7 +174,7 @@ impl<'a> Table<'a> {
             (Verdict::Pass, _) => {}
         }
         if report.verdict == Verdict::Pass {
-            notes.extend(warnings(report).iter().map(|warning| marked(DOUBTFUL, "!", warning)));
+            notes.extend(report.stats.note_texts().map(|note| marked(DOUBTFUL, "!", note)));
         }
         notes.extend(run.blame.map(|blame| marked(BAD, "!", blame)));
         notes

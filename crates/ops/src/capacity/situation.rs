@@ -346,7 +346,7 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
     Some(format!("duration={needed}"))
 }
 
-/// A warning if a fault comes so late that its backlog or its aftermath has too little time to show.
+/// A note if a fault comes so late that its backlog or its aftermath has too little time to show.
 fn late_fault(file: &Subject) -> Option<String> {
     let duration: Span = parsed(&file.complete, &["duration"])?;
     let begins = |fault: &Table| {

@@ -14,6 +14,7 @@
 
 pub mod journal;
 pub mod mix;
+pub(crate) mod notes;
 pub mod outcome;
 #[doc(hidden)]
 pub mod parallel;
@@ -24,4 +25,3 @@ pub mod study;
 pub mod sweep;
 pub mod tally;
 pub mod varied;
-pub(crate) mod warnings;

@@ -17,8 +17,8 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
 
-/// A released struct gets no new field, so warnings are counters whose names begin with this.
-pub(super) const WARNING: &str = "warning: ";
+/// Journals store notes as counters whose names begin with this.
+pub(super) const NOTE: &str = "warning: ";
 
 /// The same for the properties that a run has not tested.
 pub(super) const UNTESTED: &str = "untested: ";
@@ -65,7 +65,7 @@ pub struct Outcome {
     pub latency_p99_ns: Option<u64>,
     /// The share of half-second windows in which an operation took effect, in parts per million.
     pub availability_ppm: Option<u32>,
-    /// The pattern's counters. The warnings of the run stand here too, each as a name that begins with `warning: `,
+    /// The pattern's counters. The notes of the run stand here too, each as a name that begins with `warning: `,
     /// and the properties that it has not tested, behind `untested: `.
     pub counters: BTreeMap<String, u64>,
     /// How many times each kind of fault had an effect.
@@ -132,11 +132,10 @@ impl Outcome {
         let quantile = |per_mille| stats.latency.quantile(per_mille).map(faultlab_core::engine::Span::as_nanos);
         // A real program may have been stopped by a limit in real time, and another run of the seed would not tell why.
         let stops = stats.remarks().iter().filter(|remark| remark.about == "Stopped" && verdict == Verdict::Unknown);
-        let warnings = stats.note_texts().chain(stops.map(|stop| stop.text.as_str()));
+        let notes = stats.note_texts().chain(stops.map(|stop| stop.text.as_str()));
         // What a seed has left untested says why a sweep in which all do so is unknown.
         let gaps = sometimes.clone().filter_map(|judged| report.why_unknown(judged.claim.name));
-        let warnings =
-            warnings.chain(gaps.flat_map(|why| why.split(" · "))).map(|text| (format!("{WARNING}{text}"), 1));
+        let notes = notes.chain(gaps.flat_map(|why| why.split(" · "))).map(|text| (format!("{NOTE}{text}"), 1));
         let untested = report.untested().filter(|_| verdict != Verdict::Unknown);
         let untested = untested.map(|name| (format!("{UNTESTED}{name}"), 1));
         Self {
@@ -160,7 +159,7 @@ impl Outcome {
                 .counters
                 .iter()
                 .map(|(name, count)| ((*name).to_owned(), *count))
-                .chain(warnings)
+                .chain(notes)
                 .chain(untested)
                 .collect(),
             troubles: report.troubles.iter().map(|(name, count)| ((*name).to_owned(), *count)).collect(),

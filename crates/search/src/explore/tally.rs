@@ -4,10 +4,10 @@
 //! was interrupted, or from several parts put together makes no difference: the summary is the same to the byte.
 
 use super::journal::Header;
-use super::outcome::{Broken, Outcome, UNTESTED, WARNING};
+pub use super::notes::Note;
+use super::notes::Notes;
+use super::outcome::{Broken, NOTE, Outcome, UNTESTED};
 use super::statistics::wilson;
-pub use super::warnings::Warning;
-use super::warnings::Warnings;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
@@ -28,7 +28,7 @@ pub struct Tally {
     vacuous: u64,
     /// The gap of the first seed, as long as all seeds have one.
     gap: Option<String>,
-    warnings: Warnings,
+    notes: Notes,
     /// Under how many seeds each property was not tested.
     untested: BTreeMap<String, u64>,
     /// For each property the first seed under which it was unknown.
@@ -151,15 +151,15 @@ impl Tally {
         self.idle += u64::from(outcome.is_idle());
         self.vacuous += u64::from(outcome.is_vacuous);
         self.measure(outcome);
-        self.warnings.add(outcome);
+        self.notes.add(outcome);
         for name in outcome.counters.keys().filter_map(|name| name.strip_prefix(UNTESTED)) {
             *entry(&mut self.untested, name) += 1;
         }
     }
 
-    /// The warnings of the runs, the commonest first.
-    pub fn warnings(&self) -> Vec<&Warning> {
-        self.warnings.commonest_first()
+    /// The notes of the runs, the commonest first.
+    pub fn notes(&self) -> Vec<&Note> {
+        self.notes.commonest_first()
     }
 
     /// The first few seeds under which a property was the first to break.
@@ -224,7 +224,7 @@ impl Tally {
             ("availability_ppm", outcome.availability_ppm.map(u64::from)),
         ];
         let counters = outcome.counters.iter().map(|(name, count)| (name.as_str(), Some(*count)));
-        let counters = counters.filter(|(name, _)| !name.starts_with(WARNING) && !name.starts_with(UNTESTED));
+        let counters = counters.filter(|(name, _)| !name.starts_with(NOTE) && !name.starts_with(UNTESTED));
         for (name, value) in measures.into_iter().chain(counters) {
             if let Some(value) = value {
                 let measured = entry(&mut self.measures, name);

@@ -61,8 +61,8 @@ impl Test {
         if let Some(gap) = tally.gap() {
             return Err(TestFailure::Scenario(format!("these runs prove too little: {gap}")));
         }
-        for warning in tally.warnings() {
-            eprintln!("note in {} of {seeds} seeds: {}", warning.seeds, warning.text);
+        for note in tally.notes() {
+            eprintln!("note in {} of {seeds} seeds: {}", note.seeds, note.text);
         }
         Ok(Passed { seeds: from..from + seeds, events: tally.events() as u64 })
     }
@@ -70,7 +70,8 @@ impl Test {
     /// The failure of a seed that has missed an objective and broken no property. It is neither shrunk nor kept, because a
     /// bound is about the whole scenario.
     pub(super) fn missed(&self, scenario: &dyn AnyScenario, outcome: &Outcome) -> Option<TestFailure> {
-        let bound = outcome.missed.iter().find(|bound| self.counts(&bound.property) && self.broken(outcome).is_none())?;
+        let bound =
+            outcome.missed.iter().find(|bound| self.counts(&bound.property) && self.broken(outcome).is_none())?;
         Some(TestFailure::Broken(Box::new(Broken {
             found: Found::Now { seed: outcome.seed, class: outcome.class },
             property: bound.property.clone(),

@@ -1,6 +1,6 @@
 //! The notes of many runs, counted by their kinds.
 
-use super::outcome::{Outcome, WARNING};
+use super::outcome::{NOTE, Outcome};
 use faultlab_core::engine::ordered::Sorting;
 use serde::Serialize;
 use std::cmp::Reverse;
@@ -12,7 +12,7 @@ const MOST_KINDS: usize = 64;
 /// A note that some seeds have had.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
-pub struct Warning {
+pub struct Note {
     /// As the first of them had it.
     pub text: String,
     /// How many they were.
@@ -20,27 +20,27 @@ pub struct Warning {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Warnings(BTreeMap<String, Warning>);
+pub(crate) struct Notes(BTreeMap<String, Note>);
 
-impl Warnings {
+impl Notes {
     pub(crate) fn add(&mut self, outcome: &Outcome) {
-        let texts = outcome.counters.keys().filter_map(|name| name.strip_prefix(WARNING));
+        let texts = outcome.counters.keys().filter_map(|name| name.strip_prefix(NOTE));
         let kinds: BTreeMap<String, &str> = texts.map(|text| (kind_of(text), text)).collect();
         for (kind, text) in kinds {
             if self.0.len() < MOST_KINDS || self.0.contains_key(&kind) {
-                self.0.entry(kind).or_insert_with(|| Warning { text: text.into(), seeds: 0 }).seeds += 1;
+                self.0.entry(kind).or_insert_with(|| Note { text: text.into(), seeds: 0 }).seeds += 1;
             }
         }
     }
 
-    pub(crate) fn commonest_first(&self) -> Vec<&Warning> {
-        let mut warnings: Vec<_> = self.0.values().collect();
-        warnings.order_by_key(|warning| Reverse(warning.seeds));
-        warnings
+    pub(crate) fn commonest_first(&self) -> Vec<&Note> {
+        let mut notes: Vec<_> = self.0.values().collect();
+        notes.order_by_key(|note| Reverse(note.seeds));
+        notes
     }
 }
 
-/// Numbers, paths and the last line of a log differ from run to run. Many warnings that differ only in them would hide the others.
+/// Numbers, paths and the last line of a log differ from run to run. Many notes that differ only in them would hide the others.
 fn kind_of(text: &str) -> String {
     let own = text.split_once(" (its log: ").map_or(text, |(own, _)| own);
     let words: Vec<&str> = own.split(' ').filter(|word| !word.contains('/')).collect();
