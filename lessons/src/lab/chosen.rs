@@ -7,6 +7,7 @@ use crate::folder::Folder;
 use crate::language::Language;
 use crate::{ALL, Lesson};
 use faultlab_scenario::read_text;
+use std::fs;
 use std::ops::Deref;
 use std::path::PathBuf;
 
