@@ -1,22 +1,9 @@
 // axe-core, with all its default rules, on each kind of page in both themes.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import axe from 'axe-core';
-import { launch } from '../generator/browser.js';
-import { serve } from '../generator/server.js';
-
-let browser;
-let server;
-
-before(async () => {
-  server = await serve();
-  browser = await launch();
-});
-after(async () => {
-  await browser.close();
-  server.close();
-});
+import { browser, server } from './session.js';
 
 const SHOP = 'title = "Shop"\npattern = "services"\nduration = "3s"\n[config.services]\nshop.calls = ["db"]\ndb.time = "2ms"\n';
 const click = (page, name) => page.getByRole('button', { name, exact: true }).first().click();

@@ -1,22 +1,9 @@
 // What the reader types is kept, whatever links and other tabs do. It needs the modules `consensus`, `services` and `lessons`.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { test } from 'node:test';
 import { deflateSync } from 'node:zlib';
-import { launch } from '../generator/browser.js';
 import { read } from '../generator/faultlab.js';
-import { serve } from '../generator/server.js';
-
-let browser;
-let server;
-
-before(async () => {
-  server = await serve();
-  browser = await launch();
-});
-after(async () => {
-  await browser?.close();
-  server?.close();
-});
+import { browser, press, server } from './session.js';
 
 const PLAYGROUND = 'playground.html';
 const ARCHITECTURE = 'architecture.html';
@@ -26,7 +13,6 @@ const LESSON = 'lessons/ping.html';
 const raft = (title) => `title = "${title}"\npattern = "raft"\nduration = "1s"\n`;
 const system = (name) => `title = "Small"\npattern = "services"\nduration = "1s"\n[config.services]\n${name} = {}\n`;
 const linkTo = (page, text) => `${page}#toml=${deflateSync(text).toString('base64url')}`;
-const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 
 /** A browser of one reader. Returns the function that opens a tab in it. */
 async function reader(t, stored = {}) {

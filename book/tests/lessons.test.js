@@ -4,26 +4,17 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { load } from '../../lessons/src/language/hosts/host.js';
-import { launch } from '../generator/browser.js';
 import { ROOT, read } from '../generator/faultlab.js';
-import { serve } from '../generator/server.js';
 import { MODULES } from '../generator/site.js';
 import { start } from '../web/simulator/module.js';
+import { browser, server } from './session.js';
 
-let browser;
-let server;
 const troubles = [];
 
-before(async () => {
+before(() => {
   assert.ok(fs.existsSync(join(MODULES, 'lessons.wasm')), 'run book/modules/build, and then book/build');
-  server = await serve();
-  browser = await launch();
 });
-after(async () => {
-  await browser?.close();
-  server?.close();
-  assert.deepEqual(troubles, []);
-});
+after(() => assert.deepEqual(troubles, []));
 
 const solution = (lesson) => /```javascript\n([^]*?)```/.exec(read(`lessons/course/solutions/${lesson.replaceAll('-', '_')}.md`))[1];
 

@@ -1,27 +1,16 @@
 // The landing page and the playground in a real browser. They need the modules `consensus` and `services`, which may be unoptimised.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import fs from 'node:fs';
-import { launch } from '../generator/browser.js';
 import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
-import { serve } from '../generator/server.js';
 import { BadLink, readLink, writeLink } from '../web/playground/link.js';
+import { browser, server } from './session.js';
 
-let browser;
-let server;
 const troubles = [];
 
-before(async () => {
-  server = await serve();
-  browser = await launch();
-});
-after(async () => {
-  await browser.close();
-  server.close();
-  assert.deepEqual(troubles, []);
-});
+after(() => assert.deepEqual(troubles, []));
 
 /** With reduced motion nothing plays by itself, so each step happens at a known time. */
 async function open(t, address, { width = 1360, prepare } = {}) {

@@ -2,12 +2,11 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { launch } from '../generator/browser.js';
+import { test } from 'node:test';
 import { ROOT, faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { readCatalogue } from '../generator/pages.js';
-import { serve } from '../generator/server.js';
 import { writeLink } from '../web/playground/link.js';
+import { browser, press, server } from './session.js';
 
 const LOCK = 'lock/stories/two_holders';
 const textOf = (name) => read(`scenarios/${name}.toml`);
@@ -23,18 +22,6 @@ test('each page of a pattern and each card of the landing page has its own story
   assert.deepEqual(patternsOf(stories), patternsOf(shipped));
 });
 
-let browser;
-let server;
-
-before(async () => {
-  server = await serve();
-  browser = await launch();
-});
-after(async () => {
-  await browser.close();
-  server.close();
-});
-
 async function open(t, address, options = {}) {
   const context = await browser.newContext({ viewport: { width: 390, height: 844 }, reducedMotion: 'reduce', ...options });
   const page = await context.newPage();
@@ -45,8 +32,6 @@ async function open(t, address, options = {}) {
   await page.goto(server.url + address);
   return page;
 }
-
-const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 
 test('on a phone, a card leads through its story to the cure, and back', async (t) => {
   const page = await open(t, 'index.html');
