@@ -180,20 +180,14 @@ fn a_sweep_goes_on_with_more_seeds() {
 }
 
 #[test]
-fn a_sweep_has_the_mix_of_its_pattern_unless_it_began_with_the_general_one() {
+fn a_sweep_has_the_mix_of_its_pattern_and_continues_no_other() {
     const GENERAL: &str = "written=3,calm=5,faults=10,swarm=27,storm=40,zombies=15";
     let place = Place::with(&[("double.toml", DOUBLE)]);
-    let sweep = |more: &[&str]| {
-        let out = place.run(&[&["sweep", "double.toml", "--json"], more].concat()).out;
-        serde_json::from_str::<serde_json::Value>(&out).unwrap()
-    };
+    let sweep = |more: &[&str]| place.run(&[&["sweep", "double.toml", "--json"], more].concat());
     sweep(&["--seeds", "2", "--mix", GENERAL]);
-    let continued = sweep(&["--seeds", "4"]);
-    assert_eq!(continued["mix"], GENERAL);
-    assert_eq!(continued["seeds"], 4);
-    let fresh = sweep(&["--seeds", "2", "--fresh"]);
+    assert!(sweep(&["--seeds", "4"]).exits(code::BAD_INPUT).err.contains("the mix differs"));
+    let fresh: serde_json::Value = serde_json::from_str(&sweep(&["--seeds", "2", "--fresh"]).out).unwrap();
     assert_eq!(fresh["mix"], Mix::of(&Raft).to_string());
-    assert_ne!(fresh["mix"], GENERAL);
 }
 
 /// The probe in the header shows a change at the start of runs. A later one shows when the last seed runs again.

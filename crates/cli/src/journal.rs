@@ -5,7 +5,6 @@ use super::output::{self, Failure};
 use super::{json, sweep_report};
 use faultlab_scenario::AnyScenario;
 use faultlab_search::explore::journal::{BadJournal, Header, Reader};
-use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::outcome::Outcome;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, OpenOptions};
@@ -116,13 +115,6 @@ pub(super) fn stored_changes(path: &Path) -> Vec<String> {
     path.is_file().then(|| File::open(path).ok()).flatten().and_then(first).map(|line| line.set).unwrap_or_default()
 }
 
-/// The mix of the journal in `folder`, if there is one of this version. Others are [set aside](set_aside).
-pub(super) fn stored_mix(folder: &Path) -> Option<Mix> {
-    // The message for a missing file looks for similar names, which takes as long as some seeds.
-    let (header, _) = read(&Some(folder.join(NAME)).filter(|path| path.exists())?).ok()?;
-    header.mix.parse().ok().filter(|_| header.version == env!("CARGO_PKG_VERSION"))
-}
-
 /// Opens a journal for writing, if no other sweep does so.
 fn open(path: &Path) -> super::Result<File> {
     let file = OpenOptions::new().create(true).truncate(false).write(true).open(path);
@@ -185,7 +177,6 @@ fn resume(
         let message = format!("{} is the journal of another sweep: {difference}", path.display());
         Failure::input(message, "replace it with --fresh, or choose another folder with --out")
     };
-    let header = &header.probed_like(&found, scenario);
     let (head, grows) = (reader.sound(), found.grows_into(header));
     let difference = found.difference(header).or_else(|| (found.shard != header.shard).then(|| parts(&found, header)));
     if let Some(difference) = difference.filter(|_| !grows) {

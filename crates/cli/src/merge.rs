@@ -152,8 +152,11 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
             return Some(unexplained("Without --yes no program starts"));
         }
         let drawn = (header.mix.parse().ok()?, header.order.parse().ok()?);
-        let now = Header::new(&*scenario, &header.file, &text, drawn, header.part(), header.shard);
-        let now = now.with_programs(programs::digests(&*scenario)).probed_like(header, &*scenario);
+        let now = match header.is_probed() {
+            true => Header::new(&*scenario, &header.file, &text, drawn, header.part(), header.shard)
+                .with_programs(programs::digests(&*scenario)),
+            false => Header::unprobed(&*scenario, &header.file, &text, drawn, header.part(), header.shard),
+        };
         now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
     };
     let programs = if header.pattern == "process" { " or one of its programs" } else { "" };

@@ -7,7 +7,7 @@ use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
 use super::run::ci;
 use super::sweep_report::{self, Explanation, Shown};
-use super::{Exit, catalogue, files, interrupt, junit, programs, progress};
+use super::{Exit, files, interrupt, junit, programs, progress};
 use faultlab_ops::Limits;
 use faultlab_ops::sweep::{self, Swept};
 use faultlab_ops::{Loaded, Progress};
@@ -18,7 +18,7 @@ use faultlab_search::explore::mix::Mix;
 use faultlab_search::explore::tally::{OurFault, Subject};
 use indicatif::ProgressBar;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Run thousands of seeds, and report which properties break, how often, and the smallest example
@@ -156,14 +156,11 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     files::check_results(&folder, |name| name != journal::NAME)?;
     let (mix, count) = if arguments.crash_points {
         let left = programs::crash_points(&arguments.file, scenario, arguments.from)?;
-        if let Some(seeds) = arguments.seeds.filter(|seeds| *seeds < left) {
-            output::note(&format!("With --seeds {seeds}, the last {} of these runs are left out.", left - seeds));
-        }
         (Mix::only(Class::Written), arguments.seeds.map_or(left, |seeds| seeds.min(left)))
     } else if Scenario::of(scenario).is_some_and(Scenario::is_guided) {
         (Mix::only(Class::Written), arguments.seeds.unwrap_or(SEEDS))
     } else {
-        (arguments.mix.unwrap_or_else(|| default_mix(scenario, &folder, fresh)), arguments.seeds.unwrap_or(SEEDS))
+        (arguments.mix.unwrap_or_else(|| Mix::of(loaded.pattern())), arguments.seeds.unwrap_or(SEEDS))
     };
     let header = header(arguments, scenario, &loaded.text(), mix, count)?;
     let mut options = sweep::Options::default();
@@ -197,14 +194,6 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
 /// A program may have changed although its scenario has not, so earlier results say nothing about it.
 fn can_continue(scenario: &dyn AnyScenario) -> bool {
     Scenario::of(scenario).is_none()
-}
-
-/// The mix of the pattern, unless a sweep is continued that began with the general one.
-///
-/// Any other mix in a journal was chosen with `--mix`. Continuing with it in silence would test less than the command says.
-fn default_mix(scenario: &dyn AnyScenario, folder: &Path, fresh: bool) -> Mix {
-    let general = Mix::default();
-    if !fresh && journal::stored_mix(folder) == Some(general) { general } else { catalogue::mix(scenario.pattern()) }
 }
 
 fn header(

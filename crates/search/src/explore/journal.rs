@@ -38,8 +38,8 @@ pub struct Header {
     pub format_version: u32,
     /// The version of Faultlab: another one may draw other plans.
     pub version: String,
-    /// How one seed of each class begins, as `DIGEST/EVENTS`: changed code shows here even under the same version. A digest without a
-    /// number is of whole runs. A sweep of programs that is not one of several parts has `none`. A part of one also has a line
+    /// How one seed of each class begins, as `DIGEST/EVENTS`: changed code shows here even under the same version.
+    /// A sweep of programs that is not one of several parts has `none`. A part of one also has a line
     /// `NAME DIGEST` for each file of its programs.
     pub probe: String,
     /// The scenario's file, as it was named; another name is no other sweep.
@@ -72,7 +72,7 @@ impl Header {
         seeds: Range<u64>,
         shard: (u64, u64),
     ) -> Self {
-        let probe = probe(scenario, mix, orders, Some(PROBED_EVENTS));
+        let probe = probe(scenario, mix, orders);
         Self { probe, ..Self::unprobed(scenario, file, text, (mix, orders), seeds, shard) }
     }
 
@@ -115,17 +115,9 @@ impl Header {
         own.symmetric_difference(&others).find_map(|&line| Some(line.rsplit_once(' ')?.0))
     }
 
-    /// The same header of `scenario` with the kind of probe that `stored` has, so that the two can be compared.
-    pub fn probed_like(&self, stored: &Self, scenario: &dyn AnyScenario) -> Self {
-        let mut header = self.clone();
-        if stored.probe == UNPROBED {
-            header.probe = UNPROBED.into();
-        } else if !stored.probe.contains('/')
-            && let (Ok(mix), Ok(orders)) = (self.mix.parse(), self.order.parse())
-        {
-            header.probe = probe(scenario, mix, orders, None);
-        }
-        header
+    /// Whether it tells how runs begin, and which programs they had.
+    pub fn is_probed(&self) -> bool {
+        self.probe != UNPROBED
     }
 
     /// Runs a seed of this journal again, and says if it ends differently now. That shows changes which come too late for the probe.
@@ -139,11 +131,6 @@ impl Header {
         let (part, parts) = (u128::from(self.shard.0), u128::from(self.shard.1.max(1)));
         let edge = |number: u128| self.from + (u128::from(self.seeds) * number / parts) as u64;
         edge(part.saturating_sub(1))..edge(part)
-    }
-
-    /// As a line.
-    pub fn line(&self) -> String {
-        serde_json::to_string(self).expect("a header is plain data") + "\n"
     }
 
     /// How this sweep differs from another, parts aside; nothing if it does not.
@@ -179,12 +166,11 @@ impl Header {
     }
 }
 
-/// Runs the plan of one fixed seed in each class of the mix, for so many events or to its end, and digests what came of them.
-fn probe(scenario: &dyn AnyScenario, mix: Mix, orders: Orders, events: Option<u64>) -> String {
-    let probed = |(class, _)| Outcome::of_start(scenario, class, orders, PROBED, events.unwrap_or(u64::MAX)).line();
+/// Runs the plan of one fixed seed in each class of the mix, for its first events, and digests what came of them.
+fn probe(scenario: &dyn AnyScenario, mix: Mix, orders: Orders) -> String {
+    let probed = |(class, _)| Outcome::of_start(scenario, class, orders, PROBED, PROBED_EVENTS).line();
     let lines: String = mix.classes().map(probed).collect();
-    let length = events.map_or(String::new(), |events| format!("/{events}"));
-    format!("{:032x}{length}", Digest::of(&lines))
+    format!("{:032x}/{PROBED_EVENTS}", Digest::of(&lines))
 }
 
 impl Outcome {
