@@ -111,8 +111,8 @@ pub(crate) fn junit(runs: &[(PathBuf, Outcome)]) -> String {
         let name = escaped(&path.display().to_string());
         let class = if let Outcome::Ran { pattern, .. } = outcome { pattern } else { "scenario" };
         let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{name}\"");
-        let elements = failure_element(path, outcome).unwrap_or_default();
-        out += &if elements.is_empty() { "/>\n".into() } else { format!(">\n{elements}    </testcase>\n") };
+        out +=
+            &failure_element(path, outcome).map_or("/>\n".into(), |element| format!(">\n{element}    </testcase>\n"));
     }
     out + "  </testsuite>\n</testsuites>\n"
 }

@@ -11,7 +11,7 @@ use crate::text::{command, never_tested_in_words, plan_options, verdict};
 use faultlab_check::{Kind, Verdict};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{Class, WeakSetting};
-use faultlab_search::explore::tally::{OurFault, Property, Tally, Verdicts};
+use faultlab_search::explore::tally::{Property, Tally, Verdicts};
 use std::cmp::Reverse;
 use std::fmt::Write as _;
 
@@ -141,13 +141,8 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
 
 /// What the sweep could not find out.
 fn unknown(out: &mut String, shown: &Shown<'_>) {
-    let tally = shown.tally;
-    let fault = tally.our_fault().map(|OurFault { seed, class, said }| {
-        let seeds = count(tally.verdicts().our_faults, "seed");
-        format!("{seeds} stopped by an error in faultlab, first seed {seed} of class {class}: {said}")
-    });
     let idle = shown.idle().map(|idle| format!("{idle}, {IDLE}"));
-    for text in shown.doubts().into_iter().chain(idle).chain(fault) {
+    for text in shown.doubts().into_iter().chain(idle).chain(shown.our_faults()) {
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "?"), wrapped(&text, "  "));
     }
 }

@@ -8,7 +8,7 @@ use crate::run::CARDS;
 use crate::text::{command, never_happened, never_tested_in_words, plan_options, verdict};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_search::explore::tally::{Example, Measured, OurFault, Property, Tally, Verdicts};
+use faultlab_search::explore::tally::{Example, Measured, Property, Tally, Verdicts};
 use std::fmt::Write as _;
 
 /// The whole report.
@@ -26,7 +26,9 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     for text in doubts.chain(shown.notes().iter().map(|note| format!("Note {note}"))) {
         let _ = writeln!(out, "{}\n", crate::layout::wrapped(&text, "  "));
     }
-    our_faults(&mut out, tally);
+    if let Some(text) = shown.our_faults() {
+        let _ = writeln!(out, "{} {}\n", styled(BAD, "Errors in faultlab"), wrapped(&text, "  "));
+    }
     plans(&mut out, shown);
     never(&mut out, shown);
     distributions(&mut out, tally);
@@ -70,13 +72,6 @@ fn properties(out: &mut String, tally: &Tally) {
         }
     }
     let _ = writeln!(out);
-}
-
-fn our_faults(out: &mut String, tally: &Tally) {
-    let Some(OurFault { seed, class, said }) = tally.our_fault() else { return };
-    let seeds = count(tally.verdicts().our_faults, "seed");
-    let text = format!("{seeds} stopped by an error in faultlab, first seed {seed} of class {class}: {said}");
-    let _ = writeln!(out, "{} {}\n", styled(BAD, "Errors in faultlab"), wrapped(&text, "  "));
 }
 
 fn failure(out: &mut String, name: &str, property: &Property, seeds: u64) {

@@ -18,7 +18,7 @@ use faultlab_core::engine::metrics::Histogram;
 use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
 use faultlab_scenario::Class;
 use faultlab_search::explore::statistics::wilson;
-use faultlab_search::explore::tally::{Measured, Note, Subject, Summary, Tally, Verdicts};
+use faultlab_search::explore::tally::{Measured, Note, OurFault, Subject, Summary, Tally, Verdicts};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
@@ -110,6 +110,13 @@ impl Shown<'_> {
         }
         lines.extend(self.gap());
         lines
+    }
+
+    /// The seeds that an error in Faultlab has stopped.
+    fn our_faults(&self) -> Option<String> {
+        let OurFault { seed, class, said } = self.tally.our_fault()?;
+        let seeds = count(self.tally.verdicts().our_faults, "seed");
+        Some(format!("{seeds} stopped by an error in faultlab, first seed {seed} of class {class}: {said}"))
     }
 
     /// The notes of its runs.
