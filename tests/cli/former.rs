@@ -97,7 +97,7 @@ fn a_test_may_name_a_former_name() {
     let test = || Test::of(&Renamed).scenario("duration = '1s'").seeds(1).shrink_by(0);
     assert_eq!(test().must_break("former").property, "present");
     assert_eq!(test().exhaustive().must_break("former").property, "present");
-    test().only(&["asserted"]).check();
+    test().only(&["asserted"]).as_written().check();
     let shrunk = shrink(&Renamed, &*scenario(""), Some("former"), Budget { runs: 1 }, &mut |_| true);
     assert_eq!(shrunk.unwrap().property, "present");
 }

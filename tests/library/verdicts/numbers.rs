@@ -113,7 +113,7 @@ fn a_sweep_that_proves_too_little_is_unknown() {
     };
     assert_eq!(judge(passed.clone()), (Verdict::Pass, false));
     let without_faults = Outcome { class: Class::Storm, troubles: Default::default(), ..passed.clone() };
-    for outcome in [without_faults, Outcome { is_vacuous: true, ..passed }] {
+    for outcome in [without_faults, Outcome { gap: Some("nothing was tested".into()), ..passed }] {
         assert_eq!(judge(outcome), (Verdict::Unknown, true));
     }
 }

@@ -42,9 +42,6 @@ pub struct Outcome {
     /// The objectives in `[expect]` that it missed, if it ran the file as written.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missed: Vec<Broken>,
-    /// Whether it put no property to the test but `no-panic`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_vacuous: bool,
     /// Why its sweep is no pass, unless another seed has no gap. It stands here so that a journal alone gives the verdict.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap: Option<String>,
@@ -121,6 +118,7 @@ impl Outcome {
         let missed: Vec<Broken> = report.expectations.iter().filter(is_missed).map(miss).collect();
         let is_tested = |name| name != NO_PANIC.name && report.why_untested(name).is_none();
         let has_bounds = class == Class::Written && !report.expectations.is_empty();
+        let is_vacuous = !has_bounds && !judged().filter(counts).any(|judged| is_tested(judged.claim.name));
         let verdict = match (broken.is_empty() && missed.is_empty(), unknown.is_empty() && report.end == End::Finished)
         {
             (false, _) => Verdict::Fail,
@@ -145,8 +143,7 @@ impl Outcome {
             first: broken.next(),
             others: broken.map(|broken| broken.property).collect(),
             missed,
-            is_vacuous: !has_bounds && !judged().filter(counts).any(|judged| is_tested(judged.claim.name)),
-            gap: None,
+            gap: is_vacuous.then(|| "no seed tested any guarantee; `faultlab run` says why".into()),
             unknown,
             sometimes: sometimes.map(|judged| (judged.claim.name.to_owned(), happened(judged))).collect(),
             events: stats.events,
@@ -191,7 +188,6 @@ impl Outcome {
             first: None,
             others: Vec::new(),
             missed: Vec::new(),
-            is_vacuous: false,
             gap: None,
             unknown: Vec::new(),
             sometimes: BTreeMap::new(),

@@ -57,13 +57,14 @@ impl Sweep<'_> {
         let own_seed = LazyCell::new(|| self.gap_of_own_seed(counts));
         self.run(seeds, &|| false, &mut |mut outcome| {
             if !outcome.violated().any(counts) {
-                outcome.gap = match *plans {
+                let gap = match *plans {
                     Some(all) if total < all => {
                         Some(format!("only {total} of the {all} runs of --crash-points were made"))
                     }
                     Some(_) if outcome.troubles.is_empty() => own_seed.clone().or(Some(NO_FAULT.into())),
                     _ => own_seed.clone(),
                 };
+                outcome.gap = gap.or(outcome.gap);
             }
             hear(outcome)
         });
@@ -75,7 +76,10 @@ impl Sweep<'_> {
         let bounds = own.expectations.iter().map(|bound| (bound.name.as_str(), bound.status));
         let recovery = own.properties.iter().filter(|it| it.judged.claim.kind == Kind::Settles);
         let all = bounds.chain(recovery.map(|it| (it.judged.claim.name, it.status)));
-        let mut unmet = all.filter(|(_, status)| matches!(status, Status::Unmet | Status::Unknown));
+        // What a file expects must have been judged. Patterns also check recovery unasked, even where no fault strikes.
+        let has_objective = self.scenario.document().0.contains_key("expect");
+        let mut unmet =
+            all.filter(|(_, status)| *status == Status::Unmet || *status == Status::Unknown && has_objective);
         let (name, _) = unmet.find(|(name, _)| counts(name) && self.scenario.violates().iter().all(|it| it != name))?;
         Some(format!("the scenario does not pass {name} under its own seed; `faultlab run` says why"))
     }

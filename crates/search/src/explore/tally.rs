@@ -25,7 +25,6 @@ pub struct Tally {
     measures: BTreeMap<String, Measured>,
     events: u128,
     idle: u64,
-    vacuous: u64,
     /// The gap of the first seed, as long as all seeds have one.
     gap: Option<String>,
     notes: Notes,
@@ -149,7 +148,6 @@ impl Tally {
         }
         self.events += u128::from(outcome.events);
         self.idle += u64::from(outcome.is_idle());
-        self.vacuous += u64::from(outcome.is_vacuous);
         self.measure(outcome);
         self.notes.add(outcome);
         for name in outcome.counters.keys().filter_map(|name| name.strip_prefix(UNTESTED)) {
@@ -311,15 +309,8 @@ impl Tally {
 
     /// Why these runs prove too little for a pass, even if each of them has passed.
     pub fn gap(&self) -> Option<String> {
-        let seeds = self.verdicts().seeds;
         let has_drawn_faults = self.classes.keys().any(|class| *class > Class::Calm);
-        if seeds > 0 && self.vacuous == seeds {
-            Some("no seed tested any guarantee; `faultlab run` says why".into())
-        } else if has_drawn_faults && self.troubles.is_empty() {
-            Some(NO_FAULT.into())
-        } else {
-            self.gap.clone()
-        }
+        self.gap.clone().or((has_drawn_faults && self.troubles.is_empty()).then(|| NO_FAULT.into()))
     }
 
     /// The verdict of the whole: a failure is one even if something else is unknown. If what must happen sometimes never

@@ -58,7 +58,8 @@ impl Test {
         if let Some(claim) = tally.never_happened().find(|claim| counts(claim)) {
             return Err(TestFailure::Vacuous { claim: claim.into(), seeds });
         }
-        if let Some(gap) = tally.gap() {
+        // Actors that check themselves with assertions need no other guarantee, if the test says so.
+        if let Some(gap) = tally.gap().filter(|_| self.only != [NO_PANIC.name]) {
             return Err(TestFailure::Scenario(format!("these runs prove too little: {gap}")));
         }
         for note in tally.notes() {

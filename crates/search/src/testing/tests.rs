@@ -170,7 +170,8 @@ impl System for Restless {
 
 #[test]
 fn a_run_that_does_not_repeat_is_shown_where_it_parts() {
-    test().repeat(3).check();
+    assert!(matches!(test().run(), Err(TestFailure::Scenario(why)) if why.contains("no seed tested any")));
+    test().only(&["no-panic"]).repeat(3).check();
     let said = Test::system(Restless).as_written().repeat(1).run().unwrap_err().to_string();
     for part in ["does not repeat", "First run:   0.001s heart Timer", "Second run:  0.002s heart Timer"] {
         assert!(said.contains(part), "{said}");
