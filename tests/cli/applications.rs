@@ -841,6 +841,13 @@ fn crash_points_find_the_one_moment_and_name_the_mildest_file_system() {
 }
 
 #[test]
+#[ignore = "needs Python 3"]
+fn a_sweep_that_leaves_crash_points_out_is_unknown() {
+    let few = ["--crash-points", "--set", "workload.until=200ms", "--set", "duration=2s", "--seeds", "2"];
+    says(&sweep_store("fsync", &few).exits(UNKNOWN), "only 2 of the");
+}
+
+#[test]
 #[ignore = "long, and needs Go, Python 3, PostgreSQL and Redis"]
 fn the_shop_passes_and_a_sweep_finds_its_double_charge() {
     let source = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/shop");
