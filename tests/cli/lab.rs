@@ -35,6 +35,23 @@ fn a_reader_passes_a_lesson_in_python() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
+fn an_answer_is_decoded_like_any_other_file() {
+    let place = Place::new();
+    place.run(&["lab", "start", "warm-up", "--language", "javascript"]).exits(code::VIOLATED);
+    let file = "exercises/warm-up.js";
+    let solution = place.run(&["lab", "solution", "--give-up"]).exits(code::PASSED).out;
+    let marked = format!("\u{feff}{}{solution}", place.read(file));
+    for bytes in [marked.clone().into_bytes(), marked.encode_utf16().flat_map(u16::to_le_bytes).collect()] {
+        place.write(file, bytes);
+        place.run(&["lab", "check", "warm-up"]).exits(code::PASSED);
+    }
+    place.write(file, b"\n// Gr\xf6\xdfe\n");
+    let said = place.run(&["lab", "check", "warm-up"]).exits(code::BAD_INPUT).err;
+    assert!(said.contains("warm-up.js:2: this is not UTF-8 text"), "{said}");
+}
+
+#[test]
 #[ignore = "needs Python"]
 fn checks_that_run_side_by_side_give_the_grade_of_the_same_version_in_rust() {
     let place = Place::new();
