@@ -315,6 +315,10 @@ impl AnyScenario for Scenario {
         Box::new(if is_drawn { plans::draw(self, class, orders, seed) } else { self.reseeded(seed) })
     }
 
+    fn numbered_plans(&self) -> Option<u64> {
+        self.runs_of_crash_points().or(self.is_guided().then_some(1))
+    }
+
     fn document(&self) -> Document {
         file::with(self.file.document.clone(), &self.inner.document(), &["seed"])
     }
