@@ -77,11 +77,6 @@ impl<P: Protocol> Exchange<P> {
         self.effects.iter().any(|effect| matches!(effect, Effect::Note { name, amount: 1.. } if *name == counter.name))
     }
 
-    /// Whether a timer was stopped.
-    pub fn disarmed(&self, name: P::Timer) -> bool {
-        self.effects.iter().any(|effect| matches!(effect, Effect::Disarm(timer) if *timer == name))
-    }
-
     /// Whether the input is this timer.
     pub fn fired(&self, name: P::Timer) -> bool {
         matches!(self.input, Input::Timer(timer) if timer == name)

@@ -7,6 +7,8 @@
 
 use faultlab_core::actor::Choices;
 
+const BEARABLE_PERCENT: u64 = 140;
+
 /// Splits the instances of a service into those of the caller's zone and the others.
 ///
 /// It does not know how many callers a zone has. With many callers and few instances in one zone, those instances are
@@ -27,7 +29,6 @@ pub struct Zones {
     is_local: Vec<bool>,
     /// How many instances the own zone has, healthy or not.
     locals: u64,
-    percent: u32,
     /// Healthy instances of the own zone, and of all others.
     local: Vec<u32>,
     remote: Vec<u32>,
@@ -38,15 +39,10 @@ impl Zones {
     pub fn new(own: u32, zones: &[u32]) -> Self {
         let is_local: Vec<bool> = zones.iter().map(|zone| *zone == own).collect();
         let locals = is_local.iter().filter(|is_local| **is_local).count() as u64;
-        let mut zones = Self { is_local, locals, percent: 140, local: Vec::new(), remote: Vec::new() };
+        let mut zones = Self { is_local, locals, local: Vec::new(), remote: Vec::new() };
         let all: Vec<u32> = (0..zones.is_local.len() as u32).collect();
         zones.healthy(&all);
         zones
-    }
-
-    /// How many percent of its usual load an instance can bear: 140 unless this is called. At least 100.
-    pub fn with_reserve(self, percent: u32) -> Self {
-        Self { percent: percent.max(100), ..self }
     }
 
     /// Tells which instances are healthy. To be called when that changes, not for each request.
@@ -65,7 +61,7 @@ impl Zones {
             return if self.local.is_empty() { &self.remote } else { &self.local };
         }
         let all = 100 * self.locals;
-        let bearable = self.local.len() as u64 * u64::from(self.percent);
+        let bearable = self.local.len() as u64 * BEARABLE_PERCENT;
         let stays = bearable >= all || rng.choose(all) < bearable;
         if stays { &self.local } else { &self.remote }
     }

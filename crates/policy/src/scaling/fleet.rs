@@ -4,14 +4,13 @@ use faultlab_core::engine::Share;
 
 /// What an autoscaler knows of the instances of a service.
 ///
-/// Some cannot be measured: they are starting, or their numbers are missing. Kubernetes is careful with them, so that a lack of numbers
-/// never causes a large change. When it scales up, it assumes that they are idle; when it scales down, that silent ones are fully busy.
+/// Those that are starting cannot be measured. When Kubernetes scales up, it assumes that they are idle, so that a lack of numbers
+/// never causes a large change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Fleet {
     ready: u32,
     busy: Share,
     starting: u32,
-    silent: u32,
 }
 
 /// One percent, in parts per million.
@@ -20,7 +19,7 @@ const PERCENT: u64 = 10_000;
 impl Fleet {
     /// So many `ready` instances, which are `busy` for this share of their time on average.
     pub fn new(ready: u32, busy: Share) -> Self {
-        Self { ready, busy, starting: 0, silent: 0 }
+        Self { ready, busy, starting: 0 }
     }
 
     /// So many more are starting.
@@ -29,15 +28,9 @@ impl Fleet {
         Self { starting, ..self }
     }
 
-    /// So many more are ready, but it is not known how busy they are.
-    #[must_use]
-    pub fn with_silent(self, silent: u32) -> Self {
-        Self { silent, ..self }
-    }
-
     /// How many there are, all together.
     pub fn count(&self) -> u32 {
-        self.ready.saturating_add(self.starting).saturating_add(self.silent)
+        self.ready.saturating_add(self.starting)
     }
 
     /// How many there should be so that each is busy for a share of `target`. Within the tolerance, as many as there are.
@@ -59,17 +52,15 @@ impl Fleet {
         let sum = u64::from(self.busy.as_ppm()) * ready;
         let busy = whole(sum, ready);
         let starting = if busy > target { u64::from(self.starting) } else { 0 };
-        let silent = u64::from(self.silent);
-        if starting == 0 && silent == 0 {
+        if starting == 0 {
             return if near(busy) { self.count() } else { enough(busy, ready) };
         }
 
-        let assumed = if busy < target { silent * 1_000_000 } else { 0 };
-        let count = ready + silent + starting;
-        let guess = whole(sum + assumed, count);
+        let count = ready + starting;
+        let guess = whole(sum, count);
         let needed = enough(guess, count);
         // The guess must not turn the direction, nor may the number of instances that were guessed.
-        let turned = (busy < target) != (guess < target) || (guess < target) != (needed < self.count());
+        let turned = guess < target || needed < self.count();
         if near(guess) || turned { self.count() } else { needed }
     }
 }
@@ -99,13 +90,6 @@ mod tests {
         assert_eq!(needed(Fleet::new(4, percent(100)).with_starting(2)), 8, "66 % of six, and not twice six");
         assert_eq!(needed(Fleet::new(4, percent(100)).with_starting(4)), 8, "enough are coming");
         assert_eq!(needed(Fleet::new(4, percent(10)).with_starting(4)), 1, "they do not matter when fewer are needed");
-    }
-
-    #[test]
-    fn silent_instances_never_turn_a_small_change_into_a_large_one() {
-        assert_eq!(needed(Fleet::new(8, percent(20)).with_silent(2)), 8, "36 % of ten, if the silent ones are busy");
-        assert_eq!(needed(Fleet::new(5, percent(20)).with_silent(5)), 10, "60 % would mean more, not fewer");
-        assert_eq!(needed(Fleet::new(5, percent(90)).with_silent(5)), 10);
-        assert_eq!(needed(Fleet::new(0, percent(0)).with_silent(5)), 5, "nothing is known");
+        assert_eq!(needed(Fleet::new(0, percent(0)).with_starting(5)), 5, "nothing is known");
     }
 }

@@ -88,7 +88,7 @@ impl Hpa {
         self.desired_for(now, Fleet::new(ready, busy).with_starting(self.wanted.saturating_sub(ready)))
     }
 
-    /// The same if it is known how many of the others are starting, and how many are silent.
+    /// The same if it is known how many of the others are starting.
     pub fn desired_for(&mut self, now: LocalTime, fleet: Fleet) -> u32 {
         self.wanted = self.decide(now, fleet.count(), fleet.needed(self.target, self.tolerance));
         self.wanted
@@ -212,10 +212,8 @@ mod tests {
     fn rules_bound_each_minute() {
         let minute = Span::from_secs(60);
         let down = Rules::new(Span::ZERO).allowing(Change::Instances(2), minute).allowing(Change::Percent(50), minute);
-        let mut hpa = Hpa::new(1, 100, percent(50)).with_rules_down(down.clone());
+        let mut hpa = Hpa::new(1, 100, percent(50)).with_rules_down(down);
         assert_eq!(ask(&mut hpa, 0, 20, percent(1), 9), [10, 10, 10, 10, 5, 5, 5, 5, 2]);
-        let mut hpa = Hpa::new(1, 100, percent(50)).with_rules_down(down.cautiously());
-        assert_eq!(ask(&mut hpa, 0, 20, percent(1), 5), [18, 18, 18, 18, 16]);
         let mut hpa = Hpa::new(1, 100, percent(50)).with_rules_up(Rules::new(Span::ZERO));
         assert_eq!(ask(&mut hpa, 0, 20, percent(100), 2), [20, 20], "nothing is allowed");
     }

@@ -39,13 +39,13 @@ mod tests {
     fn no_clock_breaks_an_autoscaler() {
         let mut rng = Stream::new(1, Domain::Plan, 0);
         let rules = || Rules::new(Span::from_secs(9)).allowing(Change::Percent(u32::MAX), Span::MAX);
-        let mut hpa = Hpa::new(2, 5_000, Share::NEVER).with_rules_up(rules()).with_rules_down(rules().cautiously());
+        let mut hpa = Hpa::new(2, 5_000, Share::NEVER).with_rules_up(rules()).with_rules_down(rules());
         let mut kpa = Kpa::new(0).with_bounds(2, 5_000);
         for _ in 0..5_000 {
             let shift = rng.below(64);
             let now = LocalTime::from_nanos([0, u64::MAX, rng.bits() >> shift][rng.below(3) as usize]);
             let (ready, busy) = ((rng.bits() >> shift) as u32, Share::from_ppm(rng.below(1_000_001) as u32));
-            let fleet = Fleet::new(ready, busy).with_starting(ready / 3).with_silent(shift as u32);
+            let fleet = Fleet::new(ready, busy).with_starting(ready / 3);
             kpa.record(now, rng.bits() >> shift);
             for desired in [hpa.desired(now, ready, busy), hpa.desired_for(now, fleet), kpa.desired(now, ready)] {
                 assert!((2..=5_000).contains(&desired), "{desired}");

@@ -26,13 +26,12 @@ pub struct Rules {
     pub(super) window: Span,
     /// Each change that is allowed, and in which time.
     allowed: Vec<(Change, Span)>,
-    cautious: bool,
 }
 
 impl Rules {
     /// Changes only to what has been right for as long as the `window`. Until something is [allowed](Self::allowing), nothing changes.
     pub fn new(window: Span) -> Self {
-        Self { window, allowed: Vec::new(), cautious: false }
+        Self { window, allowed: Vec::new() }
     }
 
     /// Allows such a change within any time `per`. If several are allowed, the greatest one counts.
@@ -40,12 +39,6 @@ impl Rules {
     pub fn allowing(mut self, change: Change, per: Span) -> Self {
         self.allowed.push((change, per));
         self
-    }
-
-    /// Of several changes that are allowed, the smallest one counts.
-    #[must_use]
-    pub fn cautiously(self) -> Self {
-        Self { cautious: true, ..self }
     }
 
     /// The longest time that any of them looks back.
@@ -64,8 +57,7 @@ impl Rules {
                 }
             }
         });
-        let highest = if self.cautious { limits.min() } else { limits.max() };
-        within(highest, current).max(current)
+        within(limits.max(), current).max(current)
     }
 
     /// To how many instances one may go down from `current`, after these `changes`.
@@ -77,8 +69,7 @@ impl Rules {
                 Change::Percent(percent) => began * (100 - i64::from(*percent).min(100)) / 100,
             }
         });
-        let lowest = if self.cautious { limits.max() } else { limits.min() };
-        within(lowest, current).min(current)
+        within(limits.min(), current).min(current)
     }
 }
 

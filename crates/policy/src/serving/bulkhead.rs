@@ -1,7 +1,7 @@
 //! A bound on what runs at once: a bulkhead keeps one flooded compartment from sinking the ship.
 //!
-//! If each callee of a service may only hold a few of its workers, a callee that hangs stops its own requests and no others. The bound can
-//! be fixed, or follow a rule that measures what the server can take, such as [`Gradient2`](super::Gradient2).
+//! If each callee of a service may only hold a few of its workers, a callee that hangs stops its own requests and no others. The bound is
+//! fixed. [`Gradient2`](super::Gradient2) measures what the server can take instead.
 //!
 //! ```
 //! use faultlab_policy::serving::Bulkhead;
@@ -42,27 +42,5 @@ impl Bulkhead {
     /// How many requests run.
     pub fn running(&self) -> usize {
         self.running
-    }
-
-    /// Sets how many may run. If more do already, they go on, and none is let in until enough have ended.
-    pub fn set_most(&mut self, most: usize) {
-        self.most = most;
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_lower_bound_lets_those_inside_end() {
-        let mut bulkhead = Bulkhead::new(3);
-        assert!([(); 3].map(|()| bulkhead.enter()).iter().all(|entered| *entered));
-        bulkhead.set_most(1);
-        bulkhead.leave();
-        bulkhead.leave();
-        assert!(!bulkhead.enter() && bulkhead.running() == 1);
-        bulkhead.leave();
-        assert!(bulkhead.enter());
     }
 }

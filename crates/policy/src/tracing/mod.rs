@@ -15,8 +15,7 @@
 //! use faultlab_policy::tracing::{Ratio, TraceContext};
 //! use faultlab_policy::*;
 //!
-//! let header = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-//! let context = TraceContext::from_traceparent(header).unwrap();
+//! let context = TraceContext::new(0x4bf92f3577b34da6a3ce929d0e0e4736, 0x00f067aa0ba902b7, true);
 //! assert!(context.sampled && Ratio::new(Share::ALWAYS).keeps(context.trace));
 //! assert_eq!(context.b3(), "4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-1");
 //! ```
@@ -27,6 +26,6 @@ mod head;
 mod tail;
 
 pub use adaptive::Adaptive;
-pub use context::{TraceContext, with_state};
+pub use context::TraceContext;
 pub use head::{Guaranteed, RateLimited, Ratio};
 pub use tail::Tail;

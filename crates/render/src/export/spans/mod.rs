@@ -31,7 +31,7 @@ use super::Part;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{NodeInfo, RecordId, Trace};
 use faultlab_core::engine::{NodeId, Span as Length, Time};
-use faultlab_policy::tracing::{TraceContext, with_state};
+use faultlab_policy::tracing::TraceContext;
 use serde_json::{Value, json};
 
 /// Which end of a request a span is.
@@ -206,7 +206,7 @@ impl<'t> Spans<'t> {
     }
 
     fn state(&self, span: &Span<'_>) -> String {
-        with_state("", "faultlab", &format!("op:{}", span.operation))
+        format!("faultlab=op:{}", span.operation)
     }
 }
 
