@@ -81,36 +81,41 @@ const REMEMBERED: usize = 10_000;
 /// Compares what clients report with what the storage wrote.
 #[derive(Clone, Default, Hash)]
 pub struct Answers {
-    /// The latest grant of each client, and the operation that it is for. A busy client refuses other operations, which have no grant.
-    grants: OrderedMap<NodeId, (OpId, Token)>,
-    /// The grants under which something was written.
-    written: OrderedSet<Token>,
+    /// The latest grant of each client. A busy client refuses other operations, which have no grant.
+    grants: OrderedMap<NodeId, Grant>,
+    /// The tokens that clients have held.
+    held: OrderedSet<Token>,
     /// Those of operations that were reported as not made.
     denied: OrderedSet<Token>,
-    /// Whether a token was granted again. That breaks another property, and no token tells any more which addition was written.
-    repeated: bool,
+    /// The largest token that was granted twice. Up to it, a write may be that of another operation.
+    repeated: Token,
+}
+
+#[derive(Clone, Copy, Hash)]
+struct Grant {
+    op: OpId,
+    token: Token,
+    /// Whether something has been written under the token since.
+    is_used: bool,
 }
 
 impl Answers {
-    fn report(&mut self, client: &str, token: Option<Token>, answer: &Answer, findings: &mut Findings) {
-        let written = token.is_some_and(|token| self.written.contains(&token));
-        let token = token.unwrap_or_default();
-        match answer {
+    fn report(&mut self, client: &str, grant: Option<Grant>, answer: &Answer, findings: &mut Findings) {
+        let (token, written) = grant.map_or((0, false), |grant| (grant.token, grant.is_used));
+        let text = match answer {
             Answer::Added if !written => {
-                findings.violated(
-                    &TOLD,
-                    format!("{client} reports its addition under token {token}, and nothing is on disk"),
-                );
+                format!("{client} reports its addition under token {token}, and nothing is on disk")
             }
-            Answer::NotAdded if written => {
-                findings
-                    .violated(&TOLD, format!("{client} reports no addition, but one was written under token {token}"));
+            Answer::NotAdded if token > self.repeated && written => {
+                format!("{client} reports no addition, but one was written under token {token}")
             }
-            Answer::NotAdded if token > 0 => {
+            Answer::NotAdded => {
                 self.denied.insert(token);
+                return;
             }
-            _ => {}
-        }
+            _ => return,
+        };
+        findings.violated(&TOLD, text);
     }
 }
 
@@ -124,13 +129,10 @@ impl Monitor<Msg> for Answers {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        if self.repeated {
-            return;
-        }
         for change in world.became_confirmed(STORAGE) {
             let Change::Number(token, _) = change else { continue };
-            self.written.insert(*token);
-            if self.denied.contains(token) {
+            self.grants.values_mut().for_each(|grant| grant.is_used |= grant.token == *token);
+            if *token > self.repeated && self.denied.contains(token) {
                 let text = format!(
                     "the addition under token {token} was written after its client had reported that it was not made"
                 );
@@ -140,13 +142,13 @@ impl Monitor<Msg> for Answers {
         for event in world.history() {
             match event {
                 HistoryEvent::Invoke { client, .. } => {
-                    if self.grants.get(client).map(|(op, _)| *op) != running(world, *client) {
+                    if self.grants.get(client).map(|grant| grant.op) != running(world, *client) {
                         self.grants.remove(client);
                     }
                 }
                 HistoryEvent::Return { id, client, ret: Some(answer), .. } => {
-                    let token = self.grants.get(client).filter(|(op, _)| op == id).map(|(_, token)| *token);
-                    self.report(&world.info(*client).name, token, answer, findings);
+                    let grant = self.grants.get(client).filter(|grant| grant.op == *id).copied();
+                    self.report(&world.info(*client).name, grant, answer, findings);
                 }
                 HistoryEvent::Return { .. } => {}
             }
@@ -154,12 +156,15 @@ impl Monitor<Msg> for Answers {
         for client in world.acted() {
             if let Some(token) = holds(world, *client)
                 && let Some(op) = running(world, *client)
-                && self.grants.insert(*client, (op, token)) != Some((op, token))
+                && self.grants.get(client).is_none_or(|known| (known.op, known.token) != (op, token))
             {
-                self.repeated |= self.written.contains(&token) || self.denied.contains(&token);
+                self.grants.insert(*client, Grant { op, token, is_used: false });
+                if !self.held.insert(token) {
+                    self.repeated = self.repeated.max(token);
+                }
             }
         }
-        for tokens in [&mut self.written, &mut self.denied] {
+        for tokens in [&mut self.held, &mut self.denied] {
             if tokens.len() > REMEMBERED {
                 tokens.pop_first();
             }
@@ -167,7 +172,7 @@ impl Monitor<Msg> for Answers {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        if self.repeated {
+        if self.repeated > 0 {
             findings.untested(TOLD.name, "a token was granted twice, so writes cannot be told apart");
         } else if world.stats().ok + world.stats().failed == 0 {
             findings.untested(TOLD.name, "no client reported an addition as made or as not made");

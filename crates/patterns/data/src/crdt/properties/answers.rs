@@ -1,6 +1,6 @@
 //! What clients are told, compared with what the replicas have done.
 
-use super::{Broken, KEPT, Observer, Open, TRUE, merged};
+use super::{KEPT, Observer, Open, TRUE, merged};
 use crate::crdt::client::Client;
 use crate::crdt::message::Msg;
 use faultlab_check::{Findings, Remark};
@@ -13,23 +13,22 @@ use crate::crdt::Answer;
 use faultlab_core::sim::World;
 
 impl Observer {
-    pub(super) fn listen(&mut self, world: &World<Msg>, event: &HistoryEvent<Msg>) -> Result<(), Broken> {
+    pub(super) fn listen(&mut self, world: &World<Msg>, event: &HistoryEvent<Msg>, findings: &mut Findings) {
         match event {
             HistoryEvent::Invoke { id, client, op, .. } => {
                 let replica = self.config.replica_of(*client);
                 let values = Vec::from_iter(op.is_read().then(|| self.views[replica.index()].model.read(*op)));
                 self.open.insert(*id, Open { op: *op, replica, values, dots: Vec::new() });
                 self.queries.insert(op.query());
-                Ok(())
             }
-            HistoryEvent::Return { id, client, ret, outcome, .. } => match (self.open.remove(id), ret) {
-                (Some(open), Some(answer)) if *outcome == Outcome::Ok && !self.derailed => {
-                    let name = &world.info(*client).name;
-                    self.verify(&open, answer)
-                        .map_err(|why| (&TRUE, format!("{name} answers `{}` with {answer}, {why}", open.op)))
+            HistoryEvent::Return { id, client, ret, outcome, .. } => {
+                if let (Some(open), Some(answer), Outcome::Ok) = (self.open.remove(id), ret, outcome)
+                    && let Err(why) = self.verify(&open, answer)
+                {
+                    let name = world.name(*client);
+                    findings.violated(&TRUE, format!("{name} answers `{}` with {answer}, {why}", open.op));
                 }
-                _ => Ok(()),
-            },
+            }
         }
     }
 
@@ -43,7 +42,7 @@ impl Observer {
 
     fn verify(&mut self, open: &Open, answer: &Answer) -> Result<(), String> {
         if open.op.is_read() {
-            let is_right = open.values.contains(answer) || self.has_wrong_value;
+            let is_right = open.values.contains(answer) || self.derailed;
             return if is_right { Ok(()) } else { Err("which its replica did not have".into()) };
         }
         let needed = self.config.copies;
@@ -72,13 +71,13 @@ impl Observer {
             Vec::from_iter(self.made.values().filter(|it| all.seen().contains(it.event.dot)).map(|it| it.request));
         requests.order_by_key(|request| *request);
         let twice = requests.chunk_by(|one, other| one == other).filter(|same| same.len() > 1).count() as u64;
-        if twice > 0 && !self.derailed {
+        if twice > 0 && !self.has_reused_dot {
             findings.untested(TRUE.name, "a replica forgot a request in a restart, and applied it again");
             findings.remark(Remark::note(format!(
                 "updates that took effect twice, because a replica forgot their requests in a restart: {twice}. With `durable = true` it remembers them."
             )));
         }
-        if !self.derailed {
+        if !self.has_reused_dot {
             findings.remark(Remark::new("Updates", text).with_counts(counts));
         }
     }

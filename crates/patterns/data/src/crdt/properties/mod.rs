@@ -19,7 +19,7 @@ pub(super) use liveness::{Spread, behind};
 
 use super::message::Msg;
 use super::replica::Replica;
-use super::types::{Document, Dot};
+use super::types::{Document, Dot, Dots};
 use super::{Answer, Config, Op};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
@@ -58,9 +58,6 @@ const KEPT: Property = Property::at_end(
     "In the end some replica has each acknowledged update",
     "Replicas also converge if all of them lack an update.",
 );
-
-/// The property that is broken, and what was seen.
-type Broken = (&'static Property, String);
 
 /// A replica that is up.
 fn replica(world: &World<Msg>, node: NodeId) -> Option<&Replica> {
@@ -103,6 +100,7 @@ struct Open {
 #[derive(Clone, Default)]
 struct View {
     incarnation: Option<u32>,
+    seen: Dots,
     model: Model,
     /// The length of its journal. If that changes, the replica has applied something, new or not.
     journal: usize,
@@ -121,10 +119,10 @@ pub(super) struct Observer {
     requests: OrderedMap<(NodeId, u64), (OpId, Op)>,
     /// The reads that together show the whole value.
     queries: OrderedSet<Op>,
-    /// Whether a replica has an update that its model cannot follow.
+    /// Whether the models cannot tell the right value any more, after a violation. All other rules are still judged.
     derailed: bool,
-    /// Whether a replica has had another value than its model, which then cannot tell what a read should return.
-    has_wrong_value: bool,
+    /// Whether two updates have the same dot, which then does not show that a replica has both.
+    has_reused_dot: bool,
 }
 
 impl Observer {
@@ -138,7 +136,7 @@ impl Observer {
             requests: OrderedMap::new(),
             queries: OrderedSet::new(),
             derailed: false,
-            has_wrong_value: false,
+            has_reused_dot: false,
         }
     }
 }
@@ -150,9 +148,7 @@ impl Monitor<Msg> for Observer {
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for event in world.history() {
-            if let Err((claim, text)) = self.listen(world, event) {
-                findings.violated(claim, text);
-            }
+            self.listen(world, event, findings);
         }
         for node in world.acted() {
             match replica(world, *node) {
@@ -168,8 +164,14 @@ impl Monitor<Msg> for Observer {
             self.compare(world, node, &all, findings);
         }
         self.count_losses(world, findings);
-        if self.has_wrong_value {
-            findings.untested(TRUE.name, "a replica had a wrong value, so reads could not be checked");
+        let why = "after another violation, the updates of a replica could not be followed";
+        if self.derailed {
+            findings.untested(SPECIFIED.name, why);
+            findings.untested(TRUE.name, why);
+        }
+        if self.has_reused_dot {
+            findings.untested(CAUSAL.name, why);
+            findings.untested(KEPT.name, why);
         }
     }
 }

@@ -52,6 +52,14 @@ impl Dots {
         other.0.iter().all(|run| self.has(*run))
     }
 
+    /// The dots that the other set lacks.
+    pub(crate) fn without(&self, other: &Self) -> impl Iterator<Item = Dot> {
+        // New dots are mostly at the end of a run, so the search stops where the rest is known.
+        let prefixes = |&run: &Run| (run.first..=run.last).rev().map(move |last| Run { last, ..run });
+        let unknown = self.0.iter().flat_map(move |run| prefixes(run).take_while(|prefix| !other.has(*prefix)));
+        unknown.map(|run| Dot { author: run.author, number: run.last }).filter(|dot| !other.contains(*dot))
+    }
+
     fn has(&self, run: Run) -> bool {
         let place = self.0.partition_point(|own| (own.author, own.last) < (run.author, run.last));
         self.0.get(place).is_some_and(|own| (own.author, own.first) <= (run.author, run.first))
