@@ -61,11 +61,6 @@ impl Real {
     pub fn ln(self) -> Self {
         Self::new(libm::log(self.0))
     }
-
-    /// This number to a power.
-    pub fn powf(self, power: Self) -> Self {
-        Self::new(libm::pow(self.0, power.0))
-    }
 }
 
 impl From<f64> for Real {

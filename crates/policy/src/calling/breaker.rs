@@ -9,8 +9,8 @@
 //! ```
 //!
 //! While it is open, callers fail at once instead of waiting for a timeout, and the server has time to recover. It
-//! opens after a number of failures in a row ([`Breaker::new`]), at a share of failures in a window of time
-//! ([`Breaker::by_rate`]), or at a share of failed or slow calls, as in resilience4j ([`Breaker::by_rates`]).
+//! opens after a number of failures in a row ([`Breaker::new`]), or at a share of failed or slow calls, as in
+//! resilience4j ([`Breaker::by_rates`]).
 //!
 //! | product | rule | rest | probes |
 //! |---|---|---|---|
@@ -22,8 +22,8 @@
 //! **Let it rest longer than a request may take.** The breaker does not know which request an answer belongs to. A
 //! request from before it opened that ends when it is half-open counts as a probe.
 
-use super::rates::{Rates, Recent, RecentCalls, Tally};
-use faultlab_core::engine::{LocalTime, Share, Span};
+use super::rates::{Rates, RecentCalls, Tally};
+use faultlab_core::engine::{LocalTime, Span};
 
 /// Stops requests to a server that fails, and lets a few try again after a rest.
 ///
@@ -50,10 +50,8 @@ use faultlab_core::engine::{LocalTime, Share, Span};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Breaker {
     rule: Rule,
-    /// How long it rests first, now, and at most.
+    /// How long it rests.
     open_for: Span,
-    next_open_for: Span,
-    max_open_for: Span,
     probes: u32,
     phase: Phase,
 }
@@ -72,16 +70,8 @@ pub enum State {
 /// When a closed breaker opens, with what it has counted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Rule {
-    InARow {
-        limit: u32,
-        failures: u32,
-    },
-    /// `judges_probes`: whether the rates decide about the probes too. Otherwise the first that fails does.
-    ByRate {
-        rates: Rates,
-        recent: RecentCalls,
-        judges_probes: bool,
-    },
+    InARow { limit: u32, failures: u32 },
+    ByRate { rates: Rates, recent: RecentCalls },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -97,19 +87,10 @@ impl Breaker {
         Self::with_rule(Rule::InARow { limit: failures.max(1), failures: 0 }, open_for)
     }
 
-    /// Opens when at least this `share` of the requests of a `window` has failed, if these were at least `least`
-    /// requests.
-    ///
-    /// The window has ten slots, so it forgets in steps of a tenth.
-    pub fn by_rate(share: Share, least: u32, window: Span, open_for: Span) -> Self {
-        let rates = Rates { failures: share, slow: None, least, window: Recent::Time(window) };
-        Self::with_rule(Rule::ByRate { rates, recent: RecentCalls::new(rates.window), judges_probes: false }, open_for)
-    }
-
     /// Opens when too many of the recent calls have failed or were slow. Half-open, it lets ten calls pass, waits for all of them, and
     /// judges them by the same rates. Report calls with [`record_timed`](Self::record_timed).
     pub fn by_rates(rates: Rates, open_for: Span) -> Self {
-        let rule = Rule::ByRate { rates, recent: RecentCalls::new(rates.window), judges_probes: true };
+        let rule = Rule::ByRate { rates, recent: RecentCalls::new(rates.window) };
         Self::with_rule(rule, open_for).with_probes(10)
     }
 
@@ -119,13 +100,8 @@ impl Breaker {
         Self { probes: probes.max(1), ..self }
     }
 
-    /// Doubles the rest each time a probe fails, up to `max_open_for`. A server that stays down is so asked less and less.
-    pub fn with_max_open_for(self, max_open_for: Span) -> Self {
-        Self { max_open_for: max_open_for.max(self.open_for), ..self }
-    }
-
     fn with_rule(rule: Rule, open_for: Span) -> Self {
-        Self { rule, open_for, next_open_for: open_for, max_open_for: open_for, probes: 1, phase: Phase::Closed }
+        Self { rule, open_for, probes: 1, phase: Phase::Closed }
     }
 
     /// Whether a request may be made now.
@@ -135,7 +111,7 @@ impl Breaker {
             Phase::Open { since } => {
                 // If the clock was set back, the rest begins anew.
                 *since = now.min(*since);
-                let rested = now.since(*since) >= self.next_open_for;
+                let rested = now.since(*since) >= self.open_for;
                 if rested {
                     self.phase = Phase::HalfOpen { asking: 1, answered: Tally::default() };
                 }
@@ -166,7 +142,7 @@ impl Breaker {
             }
             Phase::HalfOpen { asking, answered } => {
                 let failed = match &self.rule {
-                    Rule::ByRate { rates, judges_probes: true, .. } => {
+                    Rule::ByRate { rates, .. } => {
                         answered.add(rates.tally(took, ok));
                         answered.calls >= self.probes && rates.are_reached(*answered)
                     }
@@ -177,11 +153,9 @@ impl Breaker {
                     }
                 };
                 if failed {
-                    self.next_open_for = self.next_open_for.times(2).min(self.max_open_for);
                     self.phase = Phase::Open { since: now };
                 } else if answered.calls >= self.probes {
                     self.phase = Phase::Closed;
-                    self.next_open_for = self.open_for;
                     self.rule.begin();
                 }
             }
@@ -233,6 +207,15 @@ impl Rule {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::calling::rates::Recent;
+    use faultlab_core::engine::Share;
+
+    impl Breaker {
+        fn by_rate(share: Share, least: u32, window: Span, open_for: Span) -> Self {
+            let rates = Rates { failures: share, slow: None, least, window: Recent::Time(window) };
+            Self::by_rates(rates, open_for).with_probes(1)
+        }
+    }
     use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(millis: u64) -> LocalTime {
@@ -298,26 +281,6 @@ mod tests {
         assert_eq!(admitted(&mut breaker, at(2_002)), 3);
         (0..3).for_each(|_| breaker.record(at(2_003), true));
         assert_eq!(admitted(&mut breaker, at(2_003)), 10);
-    }
-
-    #[test]
-    fn a_server_that_stays_down_is_asked_less_and_less() {
-        let mut breaker = Breaker::new(1, Span::from_secs(1)).with_max_open_for(Span::from_secs(60));
-        let mut now = 0;
-        let mut open_for = |ok| {
-            breaker.record(at(now), false);
-            let since = now;
-            while !breaker.admits(at(now)) {
-                now += 500;
-            }
-            if ok {
-                breaker.record(at(now), true);
-            }
-            (now - since) / 1_000
-        };
-        assert_eq!([0; 8].map(|_| open_for(false)), [1, 2, 4, 8, 16, 32, 60, 60]);
-        open_for(true);
-        assert_eq!(open_for(false), 1, "it had recovered");
     }
 
     #[test]

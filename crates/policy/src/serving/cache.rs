@@ -8,7 +8,7 @@
 //! | many entries were stored together and expire together | lifetimes differ by chance, [`with_jitter`](Cache::with_jitter) |
 //! | a popular entry expires, and all who want it ask for it | one fetch for all of them: the others [`Wait`](Found::Wait) |
 //! | a fetch is slow | the old value is good enough for a while, [`with_stale`](Cache::with_stale) |
-//! | requests ask for what does not exist | that is stored too, [`with_absent`](Cache::with_absent) |
+//! | requests ask for what does not exist | that is stored too, for a minute |
 //!
 //! The cache fetches nothing itself. It says when to do so, and keeps the requests that wait for the answer.
 //!
@@ -99,12 +99,6 @@ impl<K: Ord + Clone, V, W> Cache<K, V, W> {
     #[must_use]
     pub fn with_stale(self, stale: Span) -> Self {
         Self { stale, ..self }
-    }
-
-    /// Remembers for so long that something does not exist.
-    #[must_use]
-    pub fn with_absent(self, absent: Span) -> Self {
-        Self { absent, ..self }
     }
 
     /// Looks for what `request` wants.

@@ -42,12 +42,6 @@ impl TokenBucket {
         self.pay(now, TOKEN)
     }
 
-    /// The same for a request that counts for `n`. One that counts for more than the burst is never let in.
-    #[inline]
-    pub fn take_many(&mut self, now: LocalTime, n: u64) -> bool {
-        self.pay(now, u128::from(n) * TOKEN)
-    }
-
     #[inline]
     fn pay(&mut self, now: LocalTime, price: u128) -> bool {
         self.balance = self.balance_at(now);
@@ -136,7 +130,7 @@ mod tests {
     #[test]
     fn no_clock_breaks_it() {
         let mut bucket = TokenBucket::new(Rate::per_second(u64::MAX), u64::MAX);
-        assert!(bucket.take_many(at(0), u64::MAX));
+        assert!(bucket.take(at(0)));
         assert!(bucket.take(at(u64::MAX)));
         let mut bucket = TokenBucket::new(Rate::per_second(1), 1);
         assert!(bucket.take(at(50_000_000_000)));
