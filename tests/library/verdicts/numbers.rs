@@ -5,7 +5,7 @@ use faultlab::check::Verdict;
 use faultlab::engine::Span;
 use faultlab::explore::outcome::Outcome;
 use faultlab::explore::tally::Tally;
-use faultlab::scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
+use faultlab::scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
 
 fn run(pattern: &str, duration: &str, more: &str) -> RunReport {
     load(pattern, duration, more).run(&RunOptions::default())
@@ -53,6 +53,67 @@ fn a_timeout_counts_for_the_longest_latency() {
 }
 
 #[test]
+fn timeouts_raise_the_percentiles_and_quick_refusals_do_not_lower_them() {
+    let latency = |more: &str| {
+        let file = format!(
+            "workload = {{ pace.rate = '50/s', call = {{ timeout = '5s', retries = 0 }} }}\n\
+            expect.latency_p99 = '<= 100ms'\n{more}"
+        );
+        let report = run("services", "30s", &file);
+        let millis = |per_mille| report.stats.latency.quantile(per_mille).unwrap().as_nanos() / 1_000_000;
+        (report.expectations[0].status, millis(500), millis(990))
+    };
+    let lose = |seconds| {
+        format!("config.services.api.time = '20ms'\nfault = [{{ at = '1s', for = '{seconds}s', drop.to = 'api' }}]")
+    };
+    assert!(matches!(latency(&lose(10)), (Status::Unmet, 20..=100, 5_000)), "a third gives up");
+    assert_eq!(latency(&lose(20)), (Status::Unmet, 5_000, 5_000), "two thirds give up");
+    let refuses = latency("config.services.api = { time = '200ms', workers = 1, queue = 0 }");
+    assert!(matches!(refuses, (Status::Unmet, 200.., _)), "nine of ten are refused at once: {refuses:?}");
+}
+
+#[test]
+fn clients_that_wait_long_after_the_last_fault_leave_a_run_of_any_pattern_unknown() {
+    for (pattern, config) in [
+        ("echo", "{ delivery = 'at-most-once', give_up = '1h' }"),
+        ("ids", "{ retry = '1h' }"),
+        ("paxos", "{ timeout = '1h' }"),
+        ("cache", "{ timeout = '1h' }"),
+    ] {
+        let judge = |fault: &str| {
+            let report = run(pattern, "8s", &format!("config = {config}\n{fault}"));
+            assert!(report.stats.open() > 0, "{pattern}: {fault}");
+            (report.verdict, report.why_unknown("no-client-hangs").is_some())
+        };
+        let outage = "fault = [{ at = '1s', for = '2s', drop = {} }]";
+        assert_eq!(judge(outage), (Verdict::Unknown, true), "{pattern}");
+        assert_eq!(judge(&format!("{outage}\nexpect.ignores = ['no-client-hangs']")).0, Verdict::Pass, "{pattern}");
+        // Waiting is right while a fault lasts.
+        for fault in ["drop = {}", "crash = 'all'"] {
+            assert_eq!(judge(&format!("fault = [{{ at = '1s', {fault} }}]")), (Verdict::Pass, false), "{pattern}");
+        }
+    }
+}
+
+#[test]
+fn clients_that_wait_for_a_lock_a_busy_server_or_a_timeout_do_not_hang() {
+    let lock = run("lock", "20s", "config = { work = '3s', give_up = '1h' }\nworkload.clients = 3");
+    let overloaded = run("quorum", "6s", "config.give_up = '1h'\nworkload = { clients = 1, pace.rate = '200/s' }");
+    let patient = run("cache", "8s", "config.timeout = '30s'\nfault = [{ at = '1s', for = '2s', drop = {} }]");
+    assert!(patient.stats.stuck() > 0);
+    // Each of some hundred operations takes its turn for seconds, so even the longer run ends with a backlog.
+    let backlog = run(
+        "quorum",
+        "20s",
+        "config = { give_up = '1h', timeout = '1m' }\nnetwork.latency = '1s'\nworkload = { clients = 1, pace.rate = '10/s' }",
+    );
+    for report in [lock, overloaded, patient, backlog] {
+        assert!(report.stats.longest_wait() > Some(Span::from_secs(2)), "{}", report.pattern);
+        assert_eq!(report.verdict, Verdict::Pass, "{}", report.pattern);
+    }
+}
+
+#[test]
 fn a_service_without_a_running_server_is_down_although_nobody_asks() {
     for fault in ["crash", "pause"] {
         let more = format!(
@@ -89,6 +150,26 @@ fn an_acknowledged_commit_that_one_participant_lacks_is_lost() {
         let violated = violated(&run("two_phase_commit", "8s", &more));
         assert!(violated.contains(&"atomicity") && violated.contains(&"acknowledged-commits-survive"), "{violated:?}");
     }
+}
+
+#[test]
+fn a_replica_that_breaks_causal_order_does_not_hide_a_later_loss() {
+    let more = "config = { bug = 'no-causal-order', data = 'set', replication = 'operations', anti_entropy = '1h' }\n\
+        operation = [{ at = '100ms', client = 'c1', ask = 'add k1' }, { at = '200ms', client = 'c2', ask = 'remove k1' }, \
+            { at = '2s', client = 'c1', ask = 'add k2' }]\n\
+        fault = [{ at = '50ms', for = '1s', clog = { from = 'n1', to = 'n3' } }, \
+            { at = '1500ms', partition = [['n1', 'c1'], 'rest'] }, { at = '2500ms', crash = 'n1', wipe = true }]";
+    let violated = violated(&run("crdt", "3s", more));
+    assert_eq!(violated, ["updates-arrive-in-causal-order", "same-updates-same-value", "no-update-is-lost"]);
+}
+
+#[test]
+fn a_token_that_is_granted_twice_does_not_hide_an_addition_that_was_never_written() {
+    // Both additions get token 1, so the storage acknowledges the second as a repeat of the first.
+    let more = "config.bug = 'token-in-memory'\nfault = [{ at = '1s', for = '100ms', crash = 'lock' }]\n\
+        operation = [{ at = '100ms', client = 'c1', ask = 'Add' }, { at = '4s', client = 'c2', ask = 'Add' }]";
+    let report = run("lock", "6s", more);
+    assert_eq!((report.stats.ok, violated(&report)), (2, vec!["tokens-ascend", "answers-are-true"]));
 }
 
 #[test]

@@ -118,9 +118,19 @@ impl Histogram {
             seen += count;
             seen >= rank
         })?;
-        let rounded = Self::upper_end(self.low + bucket).clamp(self.min, self.max);
+        Some(self.rounded(Self::upper_end(self.low + bucket), rank))
+    }
+
+    /// Each length that was counted, shortest first, and rounded as a quantile is.
+    pub(crate) fn values(&self) -> impl Iterator<Item = Span> {
+        let upper_ends = self.buckets().flat_map(|(end, count)| (0..count).map(move |_| end));
+        upper_ends.zip(1..).map(|(end, rank)| self.rounded(end.as_nanos(), rank))
+    }
+
+    fn rounded(&self, upper_end: u64, rank: u64) -> Span {
+        let rounded = upper_end.clamp(self.min, self.max);
         let crossed = self.marks.iter().filter(|mark| mark.count >= rank && mark.limit < rounded);
-        Some(Span::from_nanos(crossed.map(|mark| mark.max).min().unwrap_or(rounded)))
+        Span::from_nanos(crossed.map(|mark| mark.max).min().unwrap_or(rounded))
     }
 
     /// The buckets that hold something, shortest first: the longest length that each could hold, and how many it holds.

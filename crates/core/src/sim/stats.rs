@@ -74,12 +74,13 @@ pub struct Stats {
     pub writes_torn: u64,
     /// Nodes that stopped because a write or a sync failed.
     pub disk_failures: u64,
-    /// How long the operations that succeeded took. Once the run is over it also has the ages of the open ones that are
-    /// older than the median, since they take at least that long.
+    /// How long the operations that succeeded took. Once the run is over it also has those that failed, timed out or are
+    /// still open, if they waited longer than the median success.
     pub latency: Histogram,
+    /// How long clients waited without success.
+    pub(super) in_vain: Histogram,
     /// The operations that ended, over time.
     pub series: Series,
-    longest: Option<Span>,
     pub(super) availability: Availability,
     stuck: u64,
     /// How many operations were open at the last one that began before [`LATE`] tenths of the run had passed.
@@ -123,8 +124,8 @@ impl Stats {
             writes_torn: 0,
             disk_failures: 0,
             latency: Histogram::default(),
+            in_vain: Histogram::default(),
             series: Series::new(duration, SLICES),
-            longest: None,
             availability: Availability::default(),
             stuck: 0,
             open_earlier: 0,
@@ -211,7 +212,7 @@ impl Stats {
 
     /// The longest that a client waited for an operation, whatever its outcome. Once the run is over, open ones count too.
     pub fn longest_wait(&self) -> Option<Span> {
-        self.longest
+        self.latency.max().max(self.in_vain.max())
     }
 
     /// The share of half-second windows in which an operation succeeded, of those in which one ended, a client waited all the
@@ -272,10 +273,10 @@ impl Stats {
         let slowest = if self.are_more_open() { recent().filter(|_| !self.is_slowing()) } else { self.latency.max() };
         let longest = slowest.map_or(PATIENCE, |slowest| slowest.max(PATIENCE));
         self.stuck = waits.iter().filter(|wait| **wait > longest).count() as u64;
-        self.longest = self.longest.max(waits.iter().copied().max());
-        // A young operation says nothing about its latency, and its age would only lower the percentiles.
+        waits.iter().for_each(|wait| self.in_vain.record(*wait));
+        // A quick refusal or a young operation would only lower the percentiles.
         if let Some(median) = self.latency.quantile(500) {
-            waits.iter().filter(|wait| **wait > median).for_each(|wait| self.latency.record(*wait));
+            self.in_vain.values().filter(|wait| *wait > median).for_each(|wait| self.latency.record(wait));
         }
     }
 
@@ -300,7 +301,6 @@ impl Stats {
 
     pub(super) fn count_return(&mut self, outcome: Outcome, latency: Span, now: Time) {
         self.availability.end(latency, now, outcome == Outcome::Ok);
-        self.longest = self.longest.max(Some(latency));
         let bin = self.series.at(now);
         match outcome {
             Outcome::Ok => {
@@ -310,10 +310,12 @@ impl Stats {
             }
             Outcome::Failed => {
                 self.failed += 1;
+                self.in_vain.record(latency);
                 bin.failed += 1;
             }
             Outcome::Unknown => {
                 self.unknown += 1;
+                self.in_vain.record(latency);
                 bin.unknown += 1;
             }
         }

@@ -266,6 +266,7 @@ impl<P: Protocol> World<P> {
     #[doc(hidden)]
     pub fn mark_latency(&mut self, bound: Span) {
         self.stats.latency.mark(bound);
+        self.stats.in_vain.mark(bound);
     }
 
     /// The sink, as its own type.

@@ -3,7 +3,7 @@
 //! `blueprint` is made once for a run. `configured` asks a pattern for its parts, and `simulation` builds their world and runs it; only
 //! these two are compiled more than once. `run` judges what the run left, `effects` and `troubles` say which faults had an effect, and
 //! `summary` is the report for programs. `weak` finds the settings that give up a property. `controls` checks a failure to recover,
-//! and `cutoff` ends a run early for a search. `story` finds the moments of captions.
+//! `hangs` doubts a run whose clients still wait, and `cutoff` ends a run early for a search. `story` finds the moments of captions.
 
 pub(super) mod blueprint;
 pub(super) mod checking;
@@ -11,6 +11,7 @@ pub(super) mod configured;
 mod controls;
 pub(super) mod cutoff;
 pub(super) mod effects;
+pub(super) mod hangs;
 pub(super) mod run;
 pub(super) mod simulation;
 pub(super) mod story;

@@ -5,6 +5,7 @@ use super::configured::AnyConfigured;
 use super::controls;
 use super::cutoff::Cutoff;
 use super::effects::{self, DrawnFault, FaultReport};
+use super::hangs;
 use super::simulation::{Keep, Ran};
 use super::troubles;
 use crate::file::own::Common;
@@ -193,6 +194,10 @@ fn report(file: &Common, settings: &dyn AnyConfigured, about: &About, run: &Blue
         about.name
     );
     controls::doubt_recovery(file, settings, run, &mut ran);
+    // Programs get overtime instead, and in a schedule time means nothing.
+    if !about.runs_programs && file.schedule.is_none() {
+        hangs::doubt_waiting(file, settings, run.seed, &mut ran);
+    }
     for judged in ran.judged.iter_mut().filter(|_| about.writes_node_ids) {
         if let PropertyStatus::Broken(violation) = &mut judged.standing {
             violation.text = with_names(&violation.text, &run.nodes);

@@ -47,6 +47,7 @@ pub(crate) struct Ran {
     pub(super) healed: Option<Time>,
     /// Whether all servers run at the end.
     pub(super) are_all_up: bool,
+    pub(super) are_clients_up: bool,
     /// The first node that has lost writes which syncs had confirmed.
     pub(super) rolled_back: Option<String>,
     /// What only a run with records has.
@@ -202,6 +203,7 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         longest_fault_free: world.longest_fault_free(),
         healed: world.fault_free_since().map(|_| world.last_fault_change().unwrap_or(Time::ZERO)),
         are_all_up: world.ids().all(|id| world.info(id).client || world.is_up(id)),
+        are_clients_up: world.ids().all(|id| !world.info(id).client || world.is_up(id)),
         rolled_back: world.ids().find(|id| world.rollbacks(*id) > 0).map(|id| world.info(id).name.clone()),
         kept,
         stats: world.into_stats().with_remarks(remarks),

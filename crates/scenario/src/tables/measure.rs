@@ -64,7 +64,7 @@ pub(crate) const MEASURES: &[Measure] = &[
     },
     Measure {
         name: "latency_p50",
-        about: "The median latency of operations that took effect or are still open",
+        about: "The median latency of successes, and of slow operations that failed or are open",
         unit: Unit::Time,
         read: |stats| quantile(stats, 500),
     },

@@ -13,6 +13,7 @@ use super::reading::diagnostic::{Problem, help_for};
 use super::running::blueprint;
 use super::running::configured::AnyConfigured;
 use super::running::effects::EVERY_FAULT;
+use super::running::hangs::NO_HANG;
 use super::tables::expect::Limit;
 use super::tables::measure::Unit;
 use super::tables::select::Selector;
@@ -92,7 +93,7 @@ pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, locate: Loca
             let settling = file.expect.settle.as_ref().map(|_| SETTLING.name);
             let progress = file.expect.settles_within.map(|_| PROGRESS.name);
             let own = settings.properties().into_iter().map(|property| property.name).chain(scheduled.flatten());
-            Some(own.chain(settling).chain(progress).chain([NO_PANIC.name, EVERY_FAULT.name]).collect())
+            Some(own.chain(settling).chain(progress).chain([NO_PANIC.name, EVERY_FAULT.name, NO_HANG.name]).collect())
         }
         false => None,
     };
