@@ -24,7 +24,8 @@ const MIN_OVERTIME: Span = Span::from_secs(600);
 pub(super) fn doubt_waiting(file: &Common, settings: &dyn AnyConfigured, seed: u64, ran: &mut Ran) {
     let is_good = |it: &Judged| matches!(it.standing, PropertyStatus::Held | PropertyStatus::Happened(_));
     let is_healthy = ran.healed.is_some() && ran.are_all_up && ran.are_clients_up;
-    if ran.stats.stuck() == 0 || !is_healthy || ran.end != End::Finished || !ran.judged.iter().all(is_good) {
+    let is_suspect = ran.stats.stuck() > 0 && is_healthy && ran.end == End::Finished && ran.judged.iter().all(is_good);
+    if !is_suspect || file.expect.ignores.iter().any(|name| name == NO_HANG.name) {
         return;
     }
     // The load still ends when the file says.
