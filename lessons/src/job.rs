@@ -62,6 +62,10 @@ impl Scene {
         if let Some(judge) = judge {
             config.insert("judge".into(), judge.into());
         }
+        // Lessons judge progress by their own properties, for which they have advice.
+        if let Some(expect) = table.entry("expect").or_insert_with(|| toml::Table::new().into()).as_table_mut() {
+            expect.entry("ignores").or_insert_with(|| vec!["no-client-hangs"].into());
+        }
         let limits = table.entry("limits").or_insert_with(|| toml::Table::new().into());
         if let Some(limits) = limits.as_table_mut() {
             limits.entry("events").or_insert(EVENTS.into());

@@ -2,6 +2,7 @@
 
 use crate::{Control, Error, Limits, Result, Source, load};
 use faultlab_core::engine::Span;
+use faultlab_core::engine::metrics::Histogram;
 use faultlab_core::sim::End;
 use faultlab_import::{Guess, Imported, Recorded};
 use faultlab_scenario::{Catalogue, RunOptions};
@@ -145,11 +146,14 @@ fn simulate(patterns: &Catalogue, text: &str, limits: &Limits) -> Result<Seen> {
     }
     let stats = &report.stats;
     let failed = stats.failed + stats.unknown;
+    // The percentiles of traces are those of their successes.
+    let mut successes = Histogram::default();
+    stats.series.bins().iter().for_each(|bin| successes.add(&bin.latency));
     Ok(Seen {
         rate: stats.invoked as f64 * 1e9 / report.duration.as_nanos() as f64,
         errors: failed as f64 / (failed + stats.ok).max(1) as f64,
-        p50: stats.latency.quantile(500),
-        p99: stats.latency.quantile(990),
+        p50: successes.quantile(500),
+        p99: successes.quantile(990),
     })
 }
 
