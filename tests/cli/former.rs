@@ -103,7 +103,7 @@ fn a_test_may_name_a_former_name() {
 }
 
 #[test]
-fn screens_have_the_present_name_and_json_the_released_one() {
+fn screens_and_json_have_the_present_name_also_for_a_stored_file() {
     let (released, present) = ("served-in-the-calm", "served-when-healthy");
     let text = include_str!("../../scenarios/operator/bugs/retry_without_read.toml").replace(present, released);
     let place = Place::with(&[("s.toml", &text)]);
@@ -121,6 +121,8 @@ fn screens_have_the_present_name_and_json_the_released_one() {
         place.read("out/operator/s/sweep/sweep.jsonl"),
         place.run(&sweep).exits(code::VIOLATED).out,
     ] {
-        has(&json, &format!("\"{released}\""), &format!("\"{present}\""));
+        has(&json, &format!("\"{present}\""), &format!("\"{released}\""));
     }
+    place.write("stored/sweep.jsonl", place.read("out/operator/s/sweep/sweep.jsonl").replace(present, released));
+    has(&place.run(&["merge", "stored", "--out", "merged", "--json"]).exits(code::VIOLATED).out, present, released);
 }

@@ -158,14 +158,6 @@ fn text_of_users_makes_no_command_for_github() {
 }
 
 #[test]
-fn json_keeps_a_title_that_is_the_name_of_a_renamed_property() {
-    let place = Place::with(&[("s.toml", "title = 'served-when-healthy'\npattern = 'lock'\nduration = '1s'\n")]);
-    let summary = &json(&place, &["run", "s.toml"])[0];
-    assert_eq!(summary["title"], "served-when-healthy");
-    assert!(summary["properties"].as_array().unwrap().iter().any(|property| property["name"] == "served-in-the-calm"));
-}
-
-#[test]
 fn set_gives_the_run_of_the_edited_file() {
     let file = |loss: &str, at: &str, own: &str| {
         format!(

@@ -16,6 +16,27 @@ const SHARED: Table = &[
 const ENDING: &str = "-when-healthy";
 const FORMER_ENDING: &str = "-in-the-calm";
 
+/// The built-in properties whose ending has changed, without it.
+const RENAMED: [&str; 10] = [
+    "commands-arrive",
+    "leaders-return",
+    "leaders-stay",
+    "no-stall",
+    "operations-succeed",
+    "prompt",
+    "served",
+    "stable",
+    "views-converge",
+    "work-ends",
+];
+
+/// Gives a name from a stored journal its present ending. A property that is gone keeps its name, which says what broke.
+pub fn migrate(name: &mut String) {
+    if let Some(stem) = name.strip_suffix(FORMER_ENDING).filter(|stem| RENAMED.contains(stem)) {
+        *name = format!("{stem}{ENDING}");
+    }
+}
+
 /// The present name of a property, in a pattern that has these former names of its own.
 pub fn present(own: Table, name: &str) -> &str {
     own.iter().chain(SHARED).find(|(former, _)| *former == name).map_or(name, |(_, present)| present)

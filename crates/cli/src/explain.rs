@@ -15,7 +15,7 @@ pub(super) use book::plain;
 use book::{Book, Entry};
 use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, former};
 use faultlab_render::text::{Dictionary, Locale};
-use faultlab_scenario::{EVERY_FAULT, nearest};
+use faultlab_scenario::{EVERY_FAULT, NO_HANG, nearest};
 use search::Kind;
 use std::path::PathBuf;
 
@@ -197,7 +197,7 @@ fn of_book(name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
 fn claims() -> impl Iterator<Item = (&'static str, Property)> {
     let own =
         catalogue::all().iter().flat_map(|pattern| pattern.claims().into_iter().map(|claim| (pattern.name(), claim)));
-    [NO_PANIC, PROGRESS, SETTLING, EVERY_FAULT].into_iter().map(|claim| (EVERY_PATTERN, claim)).chain(own)
+    [NO_PANIC, PROGRESS, SETTLING, EVERY_FAULT, NO_HANG].into_iter().map(|claim| (EVERY_PATTERN, claim)).chain(own)
 }
 
 fn unknown(name: &str, book: &Book) -> Failure {

@@ -185,7 +185,7 @@ fn resume(
     let mut last = None;
     let left = reader.outcomes(header.part(), &mut |outcome| {
         last = Some(outcome.clone());
-        hear(json::with_present_names(outcome));
+        hear(outcome);
     });
     let left = left.map_err(bad)?;
     if let Some(difference) = last.and_then(|last| header.contradiction(&last, scenario)) {

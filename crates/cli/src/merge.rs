@@ -224,7 +224,6 @@ enum Copying {
 fn copy(mut part: Part, out: &mut impl Write, tally: &mut Tally) -> Result<(), Copying> {
     let mut written = Ok(());
     let left = part.reader.outcomes(part.header.part(), &mut |outcome| {
-        let outcome = json::with_present_names(outcome);
         tally.add(&outcome);
         if written.is_ok() {
             written = out.write_all(json::line(&outcome).as_bytes());

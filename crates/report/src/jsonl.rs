@@ -25,13 +25,7 @@ const GATHER: usize = 1 << 16;
 
 /// Writes the whole trace.
 pub fn write(trace: &Trace, out: &mut impl Write) -> io::Result<()> {
-    write_named(trace, |property| property, out)
-}
-
-/// The same, with the name under which each broken property is written.
-#[doc(hidden)]
-pub fn write_named(trace: &Trace, name_of: fn(&str) -> &str, out: &mut impl Write) -> io::Result<()> {
-    let mut lines = Lines { bytes: Vec::with_capacity(GATHER + 1024), name_of };
+    let mut lines = Lines { bytes: Vec::with_capacity(GATHER + 1024) };
     lines.header(trace);
     let names = trace.header.nodes.iter().map(|node| escaped(&node.name)).collect::<Vec<_>>();
     for record in &trace.records {
@@ -52,7 +46,6 @@ fn escaped(text: &str) -> Vec<u8> {
 /// Lines in the making. Keys are pushed with their punctuation: they are ours and need no escaping.
 struct Lines {
     bytes: Vec<u8>,
-    name_of: fn(&str) -> &str,
 }
 
 impl Lines {
@@ -204,7 +197,7 @@ impl Lines {
             }
             RecordKind::Panic { text } => self.text("\"panic\",\"text\":", text),
             RecordKind::Violation { property, text } => {
-                self.text("\"violation\",\"property\":", (self.name_of)(property));
+                self.text("\"violation\",\"property\":", property);
                 self.text(",\"text\":", text);
             }
         }

@@ -96,6 +96,7 @@ pub use running::cutoff::{Awaited, Cutoff};
 #[doc(hidden)]
 pub use running::effects::EVERY_FAULT;
 pub use running::effects::{DrawnFault, FaultReport};
+pub use running::hangs::NO_HANG;
 pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
 #[doc(hidden)]
 pub use running::story::{Misfit, Story};

@@ -89,7 +89,7 @@ fn write_rest(
         batch.add("history.jsonl", |file| history::jsonl::write(history, file))?;
     }
     let Some(trace) = &report.trace else { return Ok(()) };
-    batch.add("trace.jsonl", |file| jsonl::write_named(trace, crate::json::released_name, file))?;
+    batch.add("trace.jsonl", |file| jsonl::write(trace, file))?;
     // A narration alone needs the player, which is in the page.
     let drawing = report.drawing().filter(|drawing| !drawing.panels.is_empty());
     if let Some(drawing) = drawing {

@@ -12,7 +12,8 @@ use faultlab_check::{Judged, Property, PropertyStatus};
 use faultlab_core::engine::Span;
 use faultlab_core::sim::End;
 
-pub(crate) const NO_HANG: Property = Property::always(
+/// A run has this property only if it is in doubt.
+pub const NO_HANG: Property = Property::always(
     "no-client-hangs",
     "Once all faults are over, every operation ends",
     "The successes of other clients hide one that waits for ever.",

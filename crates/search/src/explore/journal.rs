@@ -6,6 +6,7 @@
 
 use super::mix::Mix;
 use super::outcome::Outcome;
+use faultlab_check::former;
 use faultlab_core::engine::digest::Digest;
 use faultlab_scenario::{AnyScenario, Orders, decode};
 use serde::{Deserialize, Serialize};
@@ -278,7 +279,7 @@ impl<R: BufRead> Reader<R> {
         while let Some(line) = self.next()? {
             let (outcome, length) = (serde_json::from_slice::<Outcome>(line), line.len() as u64);
             let line = self.line;
-            let outcome = match outcome {
+            let mut outcome = match outcome {
                 Ok(outcome) => outcome,
                 // What a machine that lost power left at the end is as good as nothing.
                 Err(_) if self.lines.fill_buf()?.is_empty() => {
@@ -295,6 +296,8 @@ impl<R: BufRead> Reader<R> {
                 return Err(BadJournal::Order { line, found: outcome.seed, expected });
             }
             expected += 1;
+            let first = outcome.first.iter_mut().map(|first| &mut first.property);
+            first.chain(&mut outcome.others).chain(&mut outcome.unknown).for_each(former::migrate);
             hear(outcome);
         }
         Ok(expected..seeds.end)

@@ -73,8 +73,7 @@ impl Pattern for Log {
     const ROLES: &'static [&'static str] =
         &["leader", "follower", "controller", "coordinator", "consumer", "rebalancing"];
     const AIMS: &'static [&'static str] = &["leader", "follower"];
-    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] =
-        &[("served-in-the-calm", "served-when-healthy"), ("stable-in-the-calm", "stable-when-healthy")];
+    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[("stable-in-the-calm", "stable-when-healthy")];
     const SELF_CHECKS: &'static [&'static str] = &[
         "elections-follow-the-rules",
         "offsets-are-consecutive",

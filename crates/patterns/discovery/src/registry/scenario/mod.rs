@@ -65,7 +65,6 @@ impl Pattern for Registry {
         "zone",
         "helper",
     ];
-    const FORMER_PROPERTIES: &'static [(&'static str, &'static str)] = &[("served-in-the-calm", "served-when-healthy")];
     const SELF_CHECKS: &'static [&'static str] = &[
         "mass-expiry-is-refused",
         "instances-leave-for-a-reason",
