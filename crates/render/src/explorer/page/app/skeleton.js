@@ -1,6 +1,6 @@
 // The elements that the page consists of.
 import { badge, cards } from '../panel/cards.js';
-import { h, icon } from '../panel/dom.js';
+import { h, icon, tabbedPanel } from '../panel/dom.js';
 import { grouped, moment, span } from '../run/numbers.js';
 import { T } from '../text/strings.js';
 import { translated } from '../text/gettext.js';
@@ -21,7 +21,7 @@ export function skeleton(root, page) {
     request: h('div.request', { hidden: true, role: 'region', 'aria-label': T.request.show }), legend: h('div.legend', { role: 'group', 'aria-label': T.legend }),
     logs: h('div.logs', { hidden: true, role: 'region', 'aria-label': T.logs }),
     popover: h('div.popover', { hidden: true, role: 'dialog', 'aria-label': T.filters }), status: h('div.unseen', { role: 'status', 'aria-live': 'polite' }),
-    ...panel(page),
+    ...tabbedPanel(page, ['state', 'events', 'run'], T),
   };
   parts.diagram.append(parts.popover);
   const several = page.models.length > 1;
@@ -64,25 +64,6 @@ function notes(page) {
     if (!page.difference) lines.push(cut ? T.cannotCompare : T.sameRuns);
   }
   return lines.length > 0 ? [h('div.note', { role: 'note', 'aria-label': T.notes }, lines.map((line) => h('p', {}, line)))] : [];
-}
-
-function panel(page) {
-  const names = ['state', 'events', 'run'];
-  const pages = Object.fromEntries(names.map((name) => [name, h('div.page', {
-    id: `page-${name}`, role: 'tabpanel', 'aria-labelledby': `tab-${name}`, class: name === 'events' ? 'table' : '', hidden: true,
-  })]));
-  const tabs = Object.fromEntries(names.map((name) => [name, h('button.tab', {
-    id: `tab-${name}`, role: 'tab', 'aria-controls': `page-${name}`, onclick: () => page.store.set({ tab: name }),
-  }, T.tabs[name])]));
-  const move = (event) => {
-    const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-    if (!step) return;
-    const name = names[(names.indexOf(page.store.view.tab) + step + names.length) % names.length];
-    page.store.set({ tab: name });
-    tabs[name].focus();
-  };
-  const list = h('div.tabs', { role: 'tablist', onkeydown: move }, names.map((name) => tabs[name]));
-  return { panel: h('aside.panel', { 'aria-label': T.panelLabel }, list, names.map((name) => pages[name])), pages, tabs };
 }
 
 /** The edge by which the panel is made wider. */

@@ -52,3 +52,22 @@ export function icon(...paths) {
   }
   return svg;
 }
+
+/** A panel with a tab for each name. The second one holds a table. @param {string[]} names */
+export function tabbedPanel(page, names, texts) {
+  const pages = Object.fromEntries(names.map((name) => [name, h('div.page', {
+    id: `page-${name}`, role: 'tabpanel', 'aria-labelledby': `tab-${name}`, class: name === names[1] ? 'table' : '', hidden: true,
+  })]));
+  const tabs = Object.fromEntries(names.map((name) => [name, h('button.tab', {
+    id: `tab-${name}`, role: 'tab', 'aria-controls': `page-${name}`, onclick: () => page.store.set({ tab: name }),
+  }, texts.tabs[name])]));
+  const move = (event) => {
+    const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+    if (!step) return;
+    const name = names[(names.indexOf(page.store.view.tab) + step + names.length) % names.length];
+    page.store.set({ tab: name });
+    tabs[name].focus();
+  };
+  const list = h('div.tabs', { role: 'tablist', onkeydown: move }, names.map((name) => tabs[name]));
+  return { panel: h('aside.panel', { 'aria-label': texts.panelLabel }, list, names.map((name) => pages[name])), pages, tabs };
+}

@@ -1,10 +1,9 @@
 // The elements that the page consists of.
-import { h, icon } from '../../../explorer/page/panel/dom.js';
+import { h, icon, tabbedPanel } from '../../../explorer/page/panel/dom.js';
 import { grouped } from '../../../explorer/page/run/numbers.js';
 import { T } from '../text/strings.js';
 
 const THEME = ['M8 2.5a5.5 5.5 0 1 0 0 11z', '!M8 2.5a5.5 5.5 0 0 1 0 11z'];
-const TABS = ['operation', 'order', 'verdict'];
 
 /** Builds them. @param {HTMLElement} root @param {import('./page.js').Page} page */
 export function skeleton(root, page) {
@@ -17,7 +16,7 @@ export function skeleton(root, page) {
   const parts = {
     search, hits, bar: h('div.bar', { role: 'toolbar' }), diagram: h('div.diagram'), overview: h('div.overview'),
     legend: h('div.legend', { role: 'group', 'aria-label': T.legend }), status: h('div.unseen', { role: 'status', 'aria-live': 'polite' }),
-    ...panel(page),
+    ...tabbedPanel(page, ['operation', 'order', 'verdict'], T),
   };
   root.replaceChildren(
     h('header', {}, h('div.titles', {}, title(page)),
@@ -43,22 +42,4 @@ function title({ history }) {
 function card({ history: { head } }) {
   if (head.verdict === 'pass') return [];
   return [h('div.cards', {}, h('div.card.verdict', { class: head.verdict }, h('span.cross', {}, head.verdict === 'fail' ? '✕' : '?'), h('span.found', {}, head.headline)))];
-}
-
-function panel(page) {
-  const pages = Object.fromEntries(TABS.map((name) => [name, h('div.page', {
-    id: `page-${name}`, role: 'tabpanel', 'aria-labelledby': `tab-${name}`, class: name === 'order' ? 'table' : '', hidden: true,
-  })]));
-  const tabs = Object.fromEntries(TABS.map((name) => [name, h('button.tab', {
-    id: `tab-${name}`, role: 'tab', 'aria-controls': `page-${name}`, onclick: () => page.store.set({ tab: name }),
-  }, T.tabs[name])]));
-  const move = (event) => {
-    const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-    if (!step) return;
-    const name = TABS[(TABS.indexOf(page.store.view.tab) + step + TABS.length) % TABS.length];
-    page.store.set({ tab: name });
-    tabs[name].focus();
-  };
-  const list = h('div.tabs', { role: 'tablist', onkeydown: move }, TABS.map((name) => tabs[name]));
-  return { panel: h('aside.panel', { 'aria-label': T.panelLabel }, list, TABS.map((name) => pages[name])), pages, tabs };
 }
