@@ -67,3 +67,21 @@ fn a_folder_of_parts_is_merged_into_what_one_process_finds() {
     place.run(&["sweep", "calm.toml", "--seeds", "20", "--out", "whole", "--quiet"]).exits(code::PASSED);
     assert_eq!(place.read("out/echo/calm/sweep/sweep.jsonl"), place.read("whole/echo/calm/sweep/sweep.jsonl"));
 }
+
+#[test]
+fn a_variant_that_fails_in_its_parts_fails_the_merge() {
+    let text = "title = 'T'\npattern = 'services'\nduration = '2s'\nconfig.services.api.time = '5ms'
+        expect.success_rate = '>= 99%'\nvariants.bad.config.services.api.errors = '50%'";
+    let place = Place::with(&[("s.toml", text)]);
+    let sweep = ["sweep", "s.toml", "--seeds", "4", "--mix", "written"];
+    for part in ["1/2", "2/2"] {
+        place.run(&[&sweep[..], &["--part", part]].concat()).exits(code::VIOLATED);
+    }
+    let whole = place.run(&[&sweep[..], &["--out", "whole"]].concat()).exits(code::VIOLATED);
+    assert_eq!(place.run(&["merge", "out/services/s"]).exits(code::VIOLATED).out, whole.out);
+    place.run(&["merge", "out/services/s", "--out", "both"]).exits(code::VIOLATED);
+    assert_eq!(
+        place.read("both/variants/bad/sweep.jsonl"),
+        place.read("whole/services/s/variants/bad/sweep/sweep.jsonl")
+    );
+}

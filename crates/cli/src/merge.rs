@@ -15,8 +15,9 @@ use std::path::{Path, PathBuf};
 /// Combine the parts of a sweep into one result
 ///
 /// `faultlab sweep --shard K/N` writes the parts. All parts of one sweep must be present and complete.
+/// The folder of a scenario also has the parts of its variants, and each variant gets a result.
 /// The settings are those of the parts, so `--set` may only repeat them.
-#[derive(clap::Args)]
+#[derive(Clone, clap::Args)]
 pub(super) struct Arguments {
     /// The parts: `sweep.jsonl` files, the folders that contain them, or the folder with all of these
     #[arg(required = true, value_name = "PART")]
@@ -51,6 +52,22 @@ struct Part {
 }
 
 pub(super) fn run((arguments, given): (Arguments, Vec<String>)) -> super::Result {
+    let mut variants = Vec::from_iter(arguments.parts.iter().flat_map(|folder| entries(&folder.join("variants"))));
+    variants.retain(|variant| !parts_in(variant).is_empty());
+    let names: OrderedSet<_> = variants.iter().filter_map(|variant| variant.file_name()).collect();
+    // Several results are compared, so each has a line.
+    let quiet = arguments.quiet || !names.is_empty() && !arguments.json && !arguments.verbose;
+    let mut worst = one(&Arguments { quiet, ..arguments.clone() }, &given)?;
+    for name in names {
+        let parts = variants.iter().filter(|variant| variant.ends_with(name)).cloned().collect();
+        let out = arguments.out.as_ref().map(|out| out.join("variants").join(name));
+        worst = worst.max(one(&Arguments { parts, out, quiet, ..arguments }, &given)?);
+    }
+    Ok(worst)
+}
+
+/// Combines the parts of one scenario or variant.
+fn one(arguments: &Arguments, given: &[String]) -> super::Result {
     let place = match (&arguments.out, &arguments.parts[..]) {
         (_, [folder]) if folder.is_dir() && parts_in(folder).is_empty() && !folder.join(journal::NAME).exists() => {
             let help = "name the folder that has them, such as out/raft/leader_isolated";
@@ -69,7 +86,7 @@ pub(super) fn run((arguments, given): (Arguments, Vec<String>)) -> super::Result
     let paths: Vec<&Path> = parts.iter().map(|part| part.path.as_path()).collect();
     files::keep_inputs(&place.join(journal::NAME), &paths)?;
     let header = Header { shard: (1, 1), ..parts[0].header.clone() };
-    files::changes::adopt(changes_of(&parts[0], &given)?, Path::new(&header.file));
+    files::changes::adopt(changes_of(&parts[0], given)?, Path::new(&header.file));
     let mut tally = Tally::default();
     files::check_results(&place, |_| true)?;
     // A folder that the user has named is one of results only if it has a journal of this scenario.
@@ -171,10 +188,11 @@ fn parts_in(folder: &Path) -> Vec<PathBuf> {
         let numbers = name.strip_prefix("sweep-").and_then(|rest| rest.split_once("of"));
         numbers.is_some_and(|(part, parts)| part.parse::<u64>().is_ok() && parts.parse::<u64>().is_ok())
     };
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let mut parts: Vec<PathBuf> = entries.map(|entry| entry.path()).filter(is_part).collect();
-    parts.sort();
-    parts
+    entries(folder).into_iter().filter(is_part).collect()
+}
+
+fn entries(folder: &Path) -> OrderedSet<PathBuf> {
+    std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
 
 fn open(path: &Path) -> super::Result<Part> {
