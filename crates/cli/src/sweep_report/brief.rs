@@ -1,7 +1,7 @@
 //! A sweep on one screen: what broke and which seed shows it best, then the numbers, and the verdict last.
 
 use super::explanation::OtherCause;
-use super::{IDLE, STARTS_AGAIN, Shown, head, measure, share};
+use super::{STARTS_AGAIN, Shown, head, measure, share};
 use crate::catalogue;
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
@@ -141,8 +141,7 @@ fn broken(out: &mut String, shown: &Shown<'_>) {
 
 /// What the sweep could not find out.
 fn unknown(out: &mut String, shown: &Shown<'_>) {
-    let idle = shown.idle().map(|idle| format!("{idle}, {IDLE}"));
-    for text in shown.doubts().into_iter().chain(idle).chain(shown.our_faults()) {
+    for text in shown.doubts().into_iter().chain(shown.our_faults()) {
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "?"), wrapped(&text, "  "));
     }
 }

@@ -1,6 +1,6 @@
 //! A sweep with all its numbers: every class, property, example and distribution.
 
-use super::{IDLE, MEASURES, Shown, head, is_nothing, measure, measures, share};
+use super::{MEASURES, Shown, head, is_nothing, measure, measures, share};
 use crate::layout::wrapped;
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, styled};
@@ -121,9 +121,6 @@ fn plans(out: &mut String, shown: &Shown<'_>) {
     let varied = shown.explanation.varied_in_words(shown.tally.verdicts().seeds);
     if !varied.is_empty() {
         let _ = writeln!(out, "{} {}", styled(BOLD, "Varied"), wrapped(&varied, "  "));
-    }
-    if let Some(idle) = shown.idle() {
-        let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "Idle"), wrapped(&format!("{idle}, {IDLE}"), "  "));
     }
 }
 

@@ -123,7 +123,8 @@ impl Shown<'_> {
     fn notes(&self) -> Vec<String> {
         let tell = |note: &Note| format!("in {}: {}", count(note.seeds, "seed"), note.text);
         let of_sweep = self.explanation.note.iter().map(ToString::to_string);
-        of_sweep.chain(self.tally.notes().into_iter().map(tell)).collect()
+        let idle = self.idle().map(|idle| format!("{idle}, {IDLE}"));
+        of_sweep.chain(idle).chain(self.tally.notes().into_iter().map(tell)).collect()
     }
 
     /// The sweep as a test for continuous integration.
