@@ -11,7 +11,7 @@ const FAULTS: [&str; 3] = ["slow", "pause", "crash"];
 /// Seeds, and seconds at which the fault begins. They cover the 2 s between two health checks.
 const RUNS: [(&str, &str); 4] = [("440", "4.4"), ("490", "4.9"), ("540", "5.4"), ("590", "5.9")];
 
-/// The failed requests, and the 99th percentile of the others in nanoseconds.
+/// The failed requests, and the 99th percentile in nanoseconds. That has the failures too, unless they were quicker than the median.
 type Figures = [u64; 2];
 
 fn real(fault: &str, seed: &str, at: &str) -> Figures {
@@ -26,7 +26,12 @@ fn real(fault: &str, seed: &str, at: &str) -> Figures {
     assert!(visits.len() > 1_750, "only {} requests were answered", visits.len());
     let mut good: Vec<u64> = visits.iter().filter(|it| it.0 == "200").map(|it| it.1.parse().unwrap()).collect();
     good.sort_unstable();
-    [(visits.len() - good.len()) as u64, good[(good.len() * 99).div_ceil(100) - 1]]
+    let failed = visits.len() - good.len();
+    let median = good[good.len() / 2];
+    let slow_failures = visits.iter().filter(|it| it.0 != "200").map(|it| it.1.parse().unwrap());
+    let mut counted: Vec<u64> = slow_failures.filter(|wait| *wait > median).chain(good).collect();
+    counted.sort_unstable();
+    [failed as u64, counted[(counted.len() * 99).div_ceil(100) - 1]]
 }
 
 fn model(fault: &str, seed: &str, at: &str) -> Figures {
