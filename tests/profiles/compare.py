@@ -28,6 +28,9 @@ def simulate(side: str, scenario: str, seed: int) -> dict[str, Run]:
     with tempfile.TemporaryDirectory() as out:
         command = [os.environ.get("FAULTLAB", "faultlab"), "run", f"{HERE / side / scenario}.toml"]
         command += ["--seed", str(seed), "--set", "network.latency=200us..1ms"]
+        if side == "real":
+            # Otherwise a run would go on until its endless client has ended.
+            command += ["--set", "config.test.load_only=true"]
         command += ["--out", out, "--no-page", "--quiet"]
         result = subprocess.run(command, capture_output=True, text=True, check=False)
         if result.returncode not in VERDICTS:
