@@ -20,6 +20,9 @@ fn place(test: &str, more: &str) -> Place {
     Place::with(&[("s.toml", &text.replace("APP", &format!("{} -S app.py", *PYTHON))), ("app.py", &program)])
 }
 
+/// For a test that never ends.
+const ENDLESS: &str = "config.test.load_only = true\n";
+
 fn run(place: &Place) -> Ran {
     place.run(&["run", "s.toml", "--no-page"])
 }
@@ -409,7 +412,7 @@ fn a_test_states_what_must_hold_in_four_ways() {
         (r#"bash -c 'exec > >(cat); exec "$@"' bash APP say 'faultlab: always paid false' "#, "", VIOLATED, "✗ paid"),
         ("APP check_when_stopped || true", audit, PASSED, "test-succeeds"),
         ("APP like_npm APP check_when_stopped", audit, VIOLATED, "7 is lost"),
-        ("APP sold_out", "", PASSED, "1 succeeded"),
+        ("APP sold_out", ENDLESS, PASSED, "1 succeeded"),
         ("APP say && sleep 99", stating_audit, UNKNOWN, "what it checks at its end is lost"),
         ("APP pay", "config.test.finally = 'true'", UNKNOWN, "`finally` got no answer"),
         ("APP register 1", "", UNKNOWN, "nothing judges them"),
@@ -476,19 +479,21 @@ fn the_exit_status_of_a_test_is_its_verdict_and_no_pipe_hides_it() {
 #[ignore = "needs Python 3"]
 fn a_test_that_was_cut_off_passes_only_if_it_kept_nothing_for_its_end() {
     let audit = "config.test.finally = 'APP audit'";
-    let load = &format!("{audit}\nconfig.test.load_only = true");
+    let load = &format!("{ENDLESS}{audit}");
     for (test, more, code, message) in [
-        ("APP fetch 0", "", PASSED, "sold-once"),
-        ("APP fetch 0", audit, PASSED, "sold-once"),
+        ("APP fetch 0", ENDLESS, PASSED, "sold-once"),
+        ("APP fetch 0", load, PASSED, "sold-once"),
+        ("APP fetch 0", "", UNKNOWN, "test was cut off"),
+        ("APP fetch 0", audit, UNKNOWN, "test was cut off"),
         ("APP say && sleep 99", load, PASSED, "final-check"),
         ("APP say && sleep 99", audit, UNKNOWN, "test was cut off"),
         ("APP pay", audit, PASSED, "test-succeeds"),
         ("APP pay", "", UNKNOWN, "test was cut off"),
         ("APP pay", "fault = [{ at = '1s', kill = 'test' }]", UNKNOWN, "test was cut off"),
-        ("echo '=== RUN   TestPay'; APP fetch 0", "", UNKNOWN, "test was cut off"),
-        ("APP say 'faultlab: always a true' && sleep 99", "", UNKNOWN, "has asked and printed nothing since"),
+        ("APP say 'faultlab: always a true' && sleep 99", ENDLESS, UNKNOWN, "has asked and printed nothing since"),
         // These get more time than the run has.
         ("APP pay 100; echo done", "", PASSED, "test-succeeds"),
+        ("echo faultlab: always a true; APP pay 100; APP absent", "", VIOLATED, "KeyError"),
         ("APP pay 100; APP absent", "", VIOLATED, "KeyError"),
     ] {
         says(&run(&place(test, more)).exits(code), message);
@@ -751,7 +756,7 @@ fn a_test_whose_requests_no_longer_work_does_not_pass() {
         ("APP fetch 0 w", silent, UNKNOWN, "story.txt has its attempts"),
         ("timeout 5 APP pay || true", never_back, VIOLATED, "ledger did not listen on port 80"),
     ] {
-        says(&run(&place(test, more)).exits(code), message);
+        says(&run(&place(test, &format!("{ENDLESS}{more}"))).exits(code), message);
     }
 }
 
@@ -787,7 +792,7 @@ fn random_faults_can_spare_the_start() {
 #[ignore = "needs Python 3"]
 fn a_test_that_is_stopped_does_not_give_up() {
     let more = "duration = '12s'\nconfig.services.ledger.command = 'APP serve slow'\nconfig.test.finally = 'APP audit'";
-    let place = place("APP half_works GET ledger", more);
+    let place = place("APP half_works GET ledger", &format!("{ENDLESS}{more}"));
     run(&place).exits(PASSED);
     tells(&place, "s/story.txt", &["test gets SIGTERM", "test is ending, with no answer from ledger"]);
 }
@@ -803,7 +808,7 @@ fn a_card_follows_the_id_for_which_a_test_has_polled() {
 #[test]
 #[ignore = "needs Python 3"]
 fn requests_that_only_look_alike_are_no_retries() {
-    let place = place("APP upload PUT 9", "");
+    let place = place("APP upload PUT 9", ENDLESS);
     run(&place).exits(PASSED);
     let story = place.read("out/process/s/story.txt");
     assert!(story.matches("PUT / 9 bytes").count() > 1 && !story.contains("a retry"), "{story}");

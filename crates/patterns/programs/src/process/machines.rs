@@ -186,8 +186,7 @@ impl Machines {
         machine.hosts = self.hosts(node);
         machine.has_disk = config.has_disk();
         machine.logs_output = !own.job.speaks_json();
-        let is_load = own.job == Job::Test && config.test.as_ref().is_some_and(|test| test.load_only);
-        machine.fails_with_pipelines = own.job.is_test() && !is_load;
+        machine.fails_with_pipelines = own.job.is_test();
         machine.splits_per_million = config.split_writes.map_or(0, |share| share.as_ppm());
         machine.watched_words = &FALSE_STATEMENT;
         machine.watched_files = config.files.keys().cloned().collect();

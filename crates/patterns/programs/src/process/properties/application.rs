@@ -7,7 +7,7 @@ use super::super::node::{Phase, Remote, Session, finding};
 use super::evidence::{never_succeeded, one_sided};
 use super::operations::history;
 use super::requests::Requests;
-use super::statements::{self, Statements};
+use super::statements::Statements;
 use super::{blame, runners, seat, untested};
 use faultlab_check::{Doubt, Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Time};
@@ -94,8 +94,10 @@ impl Application {
         }
         // What a file is there to show does not depend on how its test ends.
         let has_no_status = |test: &Remote| test.life.phase == Phase::Running || test.life.was_cut_short;
-        let cut_off = remotes(world, Job::Test).find(|(node, test)| has_no_status(test) && !is_endless(session, *node));
-        if let Some((node, _)) = cut_off.filter(|_| session.plan.violates.is_empty()) {
+        let cut_off = remotes(world, Job::Test).find(|(_, test)| has_no_status(test));
+        // The scenarios of older tapes had no need to say so if they checked something.
+        let may_be_cut_off = self.test.load_only || session.tape.version() < 3 && has_check;
+        if let Some((node, _)) = cut_off.filter(|_| !may_be_cut_off && session.plan.violates.is_empty()) {
             return Some(format!(
                 "{} was cut off, so what it checks at its end is lost; let it end by itself or upon SIGTERM, or set `load_only = true` in [config.test] if it checks nothing there",
                 world.name(node)
@@ -159,18 +161,6 @@ impl Application {
             Verdict::Unknown => findings.unknown(FITS.name, headline),
         }
     }
-}
-
-/// Whether an instance of the test keeps no result for its end, so that it needs no exit status. A loop that states each check at once
-/// is such a test. A test runner is not, whatever its tests state.
-pub(super) fn is_endless(session: &Session, node: NodeId) -> bool {
-    let Some(test) = &session.plan.config.test else { return false };
-    let command = &session.plan.machines.get(node).command;
-    test.load_only
-        || session.tape.read_log(node, session.steps(), |log| {
-            let has_stated = test.model.is_some() || log.iter().any(|line| statements::is_check(line));
-            has_stated && !runners::is_runner(command, log)
-        })
 }
 
 fn address_of_some_service(session: &Session) -> String {

@@ -4,7 +4,7 @@ use super::super::machines::Job;
 use super::super::message::Msg;
 use super::super::node::{Phase, Session};
 use super::super::workload::{Answer, Event, Kind};
-use super::application::{is_endless, remotes, silence};
+use super::application::{remotes, silence};
 use super::requests::Requests;
 use super::{clients, crash, programs, runs, seat, starting_since};
 use faultlab_core::engine::ordered::OrderedMap;
@@ -46,13 +46,14 @@ fn awaited(world: &World<Msg>, session: &Session) -> Option<(NodeId, &'static st
     let starting = programs(world).find(|(_, it)| it.job.listens() && starting_since(world, it).is_some());
     let checking = remotes(world, Job::Finally).find(|(_, check)| check.life.phase != Phase::Over);
     let reading = clients(world).find(|client| is_calm && client.is_awaited());
+    let is_endless = session.plan.config.test.as_ref().is_some_and(|test| test.load_only);
     let mut tests = remotes(world, Job::Test).filter(|(_, test)| test.life.phase == Phase::Running);
     let testing = || {
         let is_stuck = || {
             let requests = Requests::of(world, session);
             requests.in_vain(world, session, None).or_else(|| silence(world, session, &requests)).is_some()
         };
-        tests.find(|(node, _)| !is_endless(session, *node) || is_stuck()).map(|(node, _)| (node, "is not done"))
+        tests.find(|_| !is_endless || is_stuck()).map(|(node, _)| (node, "is not done"))
     };
     starting
         .map(|(node, _)| (node, "is not ready"))

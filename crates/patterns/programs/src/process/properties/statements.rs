@@ -72,11 +72,6 @@ pub(in super::super) fn is_statement(line: &str) -> bool {
     line.starts_with(ANTITHESIS) || !found.is_empty() && found.into_iter().all(is_quiet)
 }
 
-/// Whether a line checks something that must always hold.
-pub(super) fn is_check(line: &str) -> bool {
-    statements(line).iter().flatten().any(Statement::is_check)
-}
-
 impl Statement {
     fn is_check(&self) -> bool {
         self.kind == Kind::Always && self.holds.is_some()

@@ -4,25 +4,6 @@ mod messages;
 
 pub(super) use messages::failure;
 
-/// What a runner has in its command, and in the first lines of its output.
-const NAMES: [&str; 9] = ["pytest", "unittest", "mocha", "jest", "vitest", "junit", ".test", "--test", "-test."];
-const BANNERS: [&str; 6] = ["=== RUN ", "TAP version ", "= test session", "running 1 test", " tests\n", ") ... "];
-
-/// Tools whose subcommand `test` starts a runner.
-const TOOLS: [&str; 6] = ["go", "npm", "mvn", "gradle", "gradlew", "dotnet"];
-
-const FIRST_LINES: usize = 8;
-
-/// Whether a command with this log seems to be a test runner, which keeps its failures for its end.
-pub(super) fn is_runner(command: &[String], log: &[&str]) -> bool {
-    let words = || command.iter().flat_map(|text| text.split(' '));
-    // Where the scenario lies says nothing about its runner.
-    let is_named = |word: &str| NAMES.iter().any(|name| word.rsplit('/').next().is_some_and(|it| it.contains(name)));
-    let is_built = words().any(|word| word == "test") && words().any(|word| TOOLS.iter().any(|it| word.ends_with(it)));
-    let start: String = log.iter().take(FIRST_LINES).flat_map(|line| [line, "\n"]).collect();
-    is_built || words().any(is_named) || BANNERS.iter().any(|banner| start.contains(banner))
-}
-
 /// The exceptions that Python, Java, Node.js, Ruby or Go has printed. Each may have ended a thread or a child, or have been handled.
 pub(in super::super) fn exceptions<'a>(log: &[&'a str]) -> impl Iterator<Item = &'a str> {
     (0..log.len()).filter_map(|index| {
@@ -40,21 +21,6 @@ pub(in super::super) fn exceptions<'a>(log: &[&'a str]) -> impl Iterator<Item = 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_runner_is_known_by_its_name_or_its_first_lines_and_not_by_its_folder() {
-        for (command, log, expected) in [
-            ("/shop/node_modules/jest/bin/jest.js", "", true),
-            ("/jest/buy.js", "reading orders.json", false),
-            ("python3 -m unittest", "", true),
-            ("cd shop && /usr/local/go/bin/go test ./...", "", true),
-            ("python3 test.py", "", false),
-            ("cd shop && ./shop.test", "", true),
-            ("./pay-3f2a", "running 2 tests", true),
-        ] {
-            assert_eq!(is_runner(&[command.into()], &[log]), expected, "{command}");
-        }
-    }
 
     #[test]
     fn an_exception_is_found_by_its_stack_whatever_its_type() {
