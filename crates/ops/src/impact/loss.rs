@@ -37,7 +37,7 @@ pub struct Loss {
     pub parts: Vec<Part>,
     /// How long after the fault the system was healthy again; `None` if it was not.
     pub recovery: Option<Span>,
-    /// The 99th percentile of the latency of the requests that succeeded.
+    /// The 99th percentile of the latency.
     pub p99: Option<Span>,
     /// False if the run was stopped at its limit of events.
     pub is_complete: bool,
