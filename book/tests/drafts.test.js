@@ -109,8 +109,9 @@ test('a system of a second tab outlives an edit in the first', async (t) => {
   await second.locator('#new').click();
   await write(second, system('bananas'));
   await first.locator('.box[name="apples"]').click();
-  for (const key of ['Tab', 'Tab', '3', 'Tab']) await first.keyboard.press(key);
-  assert.notEqual(await textOf(first), system('apples'));
+  await first.locator('#form [name="instances"]').fill('3');
+  await first.keyboard.press('Tab');
+  await first.locator('.cm-content', { hasText: 'instances = 3' }).waitFor({ state: 'attached' });
   await second.close();
   assert.equal(await openEarlier(first, 'bananas'), system('bananas'));
 });
