@@ -91,7 +91,8 @@ impl Observer {
         if let Some(old) = self.made.get(&dot).filter(is_known) {
             let text = format!("{name} gives `{op}` the dot {dot}, which an earlier `{}` has", old.event.op);
             findings.violated(&UNIQUE, text);
-            (self.derailed, self.has_reused_dot) = (true, true);
+            self.derailed = true;
+            self.has_reused_dot = true;
             // A replica with this dot may have either update, so only what is true of both is demanded.
             made.holders = old.holders;
             made.event.past.clear();
