@@ -531,6 +531,7 @@ fn a_false_statement_that_a_pipe_or_a_file_swallows_is_no_pass() {
 fn a_failure_that_a_refusal_may_have_caused_is_no_violation() {
     let refused = format!("true >{}/a || true", env!("CARGO_TARGET_TMPDIR"));
     let ipv6 = format!("{} -c 'import socket; socket.socket(socket.AF_INET6)'", *PYTHON);
+    let ring = format!("{} -c 'import ctypes; exit(ctypes.CDLL(None).syscall(425, 1, 0) < 0)'", *PYTHON);
     let accepts = "expect.ignores = ['run-is-faithful']";
     let service = &format!("config.services.w.command = \"{ipv6}\"");
     let later = &format!("config.services.w.command = 'sleep 3; {refused}; sleep 99'");
@@ -540,6 +541,8 @@ fn a_failure_that_a_refusal_may_have_caused_is_no_violation() {
         ("APP absent".into(), later, VIOLATED, "KeyError"),
         (format!("APP say done; {ipv6}"), "", UNKNOWN, "such as IPv6"),
         ("APP say done".into(), service, UNKNOWN, "such as IPv6"),
+        (format!("APP say done; {ipv6} 2>/dev/null"), "", UNKNOWN, "refused IPv6"),
+        (format!("APP say done; {ring}"), "", UNKNOWN, "refused io_uring"),
         (format!("{ipv6} 2>/dev/null || APP absent"), "", VIOLATED, "KeyError"),
     ] {
         says(&run(&place(&test, more)).exits(code), message);

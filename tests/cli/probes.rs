@@ -172,7 +172,9 @@ fn assert_is_not_blamed(shell: &[&str], shortage: &str, resource: &str) {
 #[test]
 #[ignore = "needs Python 3"]
 fn a_limit_of_the_real_machine_is_not_a_violation() {
-    assert_is_not_blamed(&["sh"], "ulimit -n 200", "descriptors");
+    for resource in ["descriptors", "pipes", "duplicates"] {
+        assert_is_not_blamed(&["sh"], "ulimit -n 200", resource);
+    }
     assert_is_not_blamed(&["sh"], "ulimit -v 2500000", "memory");
     assert_is_not_blamed(&["sh"], "ulimit -f 1000", "write");
     // This limit counts all threads of the user, and does not hold for root.

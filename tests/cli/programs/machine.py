@@ -127,6 +127,10 @@ def use(resource: str) -> None:
             mmap.mmap(file, 0).write(b"x" * (4 << 20))
         if resource == "descriptors":
             [os.open(__file__, os.O_RDONLY) for _ in range(500)]
+        if resource == "pipes":
+            [os.pipe() for _ in range(250)]
+        if resource == "duplicates":
+            [os.dup(1) for _ in range(500)]
         if resource == "memory":
             mmap.mmap(-1, 3 << 30)
         if resource == "threads":

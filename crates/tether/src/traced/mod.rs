@@ -34,6 +34,7 @@ mod facts;
 mod group;
 mod input;
 mod journal;
+mod needs;
 mod network;
 mod pipelines;
 mod places;
@@ -121,6 +122,7 @@ struct Tracer {
     has_file_owners: bool,
     /// Whether it has sent `SIGKILL`, or has asked the kernel to.
     may_kill: bool,
+    needs: needs::Needs,
     /// The shared memory that it has made.
     segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,

@@ -54,7 +54,15 @@ impl Tracer {
     fn next_event(&mut self, thread: &Thread) -> Result<Stop, Trouble> {
         loop {
             let (id, stop) = self.watch.during(thread.id, || self.group.wait())?;
-            // `resume` has asked for the result of a fork.
+            // Other machines do not stop here, so this stop must take no time and end no turn.
+            if stop == Stop::Event(libc::PTRACE_EVENT_SECCOMP)
+                && calls::lacks_descriptors()
+                && calls::makes_descriptor(&ptrace::getregs(id)?)
+            {
+                ptrace::syscall(id, None)?;
+                continue;
+            }
+            // That has asked for the result of a call, as `resume` does for a fork.
             if stop == Stop::Call {
                 self.check_result(thread, ptrace::getregs(id)?.rax as i64)?;
                 ptrace::cont(id, None)?;
@@ -82,6 +90,11 @@ impl Tracer {
         self.release(id);
         self.pipelines.end(id, &how);
         if id == self.group.0 {
+            if let Some(need) =
+                self.needs.unmet().filter(|_| matches!(stop, Stop::Exited(1..) | Stop::Killed(libc::SIGABRT)))
+            {
+                self.doubt(format!("failed after it was refused {need}, which is not simulated"));
+            }
             let how = (stop == Stop::Exited(0)).then(|| self.hidden_failure()).flatten().unwrap_or(how);
             self.ending.get_or_insert((Trouble::Ended(how), 0));
         }
@@ -131,6 +144,7 @@ impl Tracer {
                 self.release(thread.id);
                 self.timers.iter_mut().for_each(|timer| timer.end_with_program(thread.id));
                 self.note_program(thread.process);
+                self.needs = Default::default();
                 self.equip(thread)
             }
             _ => self.on_child(thread, event),

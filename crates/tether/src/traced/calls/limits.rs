@@ -7,6 +7,7 @@ use crate::traced::{Tracer, vdso};
 use nix::errno::Errno;
 use nix::libc::*;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use std::sync::LazyLock;
 
 /// The soft and the hard limit of each resource.
 pub(in crate::traced) type Limits = [[u64; 2]; 16];
@@ -31,6 +32,14 @@ pub(in crate::traced) fn fix_limits() {
         let hard = getrlimit(resource).maximum;
         let _ = setrlimit(resource, Rlimit { current: Some(soft.min(hard.unwrap_or(soft))), maximum: hard });
     }
+}
+
+/// Whether the real machine allows fewer open files than programs see.
+pub(in crate::traced) fn lacks_descriptors() -> bool {
+    static LACKS: LazyLock<bool> = LazyLock::new(|| {
+        getrlimit(Resource::Nofile).maximum.is_some_and(|real| real < LIMITS[RLIMIT_NOFILE as usize][0])
+    });
+    *LACKS
 }
 
 /// The tracer needs a descriptor for each connection of its programs.

@@ -26,13 +26,14 @@ mod unix;
 
 pub(super) use disk::take_back_offset;
 pub(super) use epoll::can_answer_again;
-pub(super) use filter::rules;
-pub(super) use limits::{LIMITS, Limits, fix_limits, raise_own_file_limit};
+pub(super) use filter::{makes_descriptor, rules};
+pub(super) use limits::{LIMITS, Limits, fix_limits, lacks_descriptors, raise_own_file_limit};
 pub(super) use segments::Segment;
 pub(super) use time::write_time_left;
 pub(super) use timers::Timer;
 
 use super::Tracer;
+use super::needs::Need;
 use super::shortage::FORKS;
 use super::thread::{Resume, State, Thread, Wait};
 use crate::Trouble;
@@ -144,7 +145,8 @@ const HANDLERS: &[(&[i64], Handler)] = &[
     (&[SYS_sched_setaffinity, SYS_ioprio_set], |_, _| returns(0)),
     (&[SYS_sched_setscheduler, SYS_sched_setparam, SYS_sched_setattr], |_, _| returns(0)),
     // These would bypass the tracer or the journal. Runtimes do without them, as they do on older kernels.
-    (&[SYS_io_uring_setup, SYS_io_setup, SYS_rseq, SYS_futex_waitv, SYS_tee, SYS_vmsplice], missing),
+    (&[SYS_io_uring_setup], missing_ring),
+    (&[SYS_io_setup, SYS_rseq, SYS_futex_waitv, SYS_tee, SYS_vmsplice], missing),
     (&[SYS_sendmmsg, SYS_recvmmsg, SYS_copy_file_range, SYS_preadv2, SYS_openat2], missing),
     (&[SYS_fchmodat2, SYS_pidfd_send_signal, SYS_seccomp, SYS_landlock_create_ruleset, SYS_mseal], missing),
     // Go copies by itself only if `splice` fails in this way.
@@ -153,6 +155,11 @@ const HANDLERS: &[(&[i64], Handler)] = &[
 
 fn missing(_: &mut Tracer, _: &mut Thread) -> Answer {
     Err(Errno::ENOSYS.into())
+}
+
+fn missing_ring(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
+    tracer.needs.refuse(Need::IoUring);
+    missing(tracer, thread)
 }
 
 fn handler_of(call: i64) -> Option<Handler> {
