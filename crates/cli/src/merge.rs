@@ -154,6 +154,8 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
             ));
         } else if header.pattern == "process" {
             output::note(&format!("{cause}, so the summary lacks some of the faults that were not tried"));
+        } else {
+            output::note(&format!("{cause}. The results are those of the scenario as it ran then"));
         }
         Explanation::default()
     };

@@ -61,6 +61,7 @@ impl Sweep<'_> {
                     Some(all) if total < all => {
                         Some(format!("only {total} of the {all} runs of --crash-points were made"))
                     }
+                    // The tally asks for faults only where they are drawn, and crash points are not.
                     Some(_) if outcome.troubles.is_empty() => own_seed.clone().or(Some(NO_FAULT.into())),
                     _ => own_seed.clone(),
                 };
@@ -77,7 +78,8 @@ impl Sweep<'_> {
         let recovery = own.properties.iter().filter(|it| it.judged.claim.kind == Kind::Settles);
         let all = bounds.chain(recovery.map(|it| (it.judged.claim.name, it.status)));
         // What a file expects must have been judged. Patterns also check recovery unasked, even where no fault strikes.
-        let has_objective = self.scenario.document().0.contains_key("expect");
+        let expect = self.scenario.document().0.remove("expect");
+        let has_objective = expect.iter().filter_map(toml::Value::as_table).flatten().any(|(key, _)| key != "ignores");
         let mut unmet =
             all.filter(|(_, status)| *status == Status::Unmet || *status == Status::Unknown && has_objective);
         let (name, _) = unmet.find(|(name, _)| counts(name) && self.scenario.violates().iter().all(|it| it != name))?;
