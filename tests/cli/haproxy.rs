@@ -4,6 +4,8 @@
 use super::programs::PYTHON;
 use super::support::Place;
 use super::support::code::PASSED;
+use serde_json::Value;
+use std::collections::BTreeMap;
 use std::path::Path;
 
 const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cli/haproxy");
@@ -11,8 +13,14 @@ const FAULTS: [&str; 3] = ["slow", "pause", "crash"];
 /// Seeds, and seconds at which the fault begins. They cover the 2 s between two health checks.
 const RUNS: [(&str, &str); 4] = [("440", "4.4"), ("490", "4.9"), ("540", "5.4"), ("590", "5.9")];
 
-/// The failed requests, and the 99th percentile in nanoseconds. That has the failures too, unless they were quicker than the median.
-type Figures = [u64; 2];
+/// The failed requests, and two 99th percentiles in nanoseconds: that of the successes, and the one that Faultlab reports. That has the
+/// failures too, unless they were quicker than the median.
+type Figures = [u64; 3];
+
+fn p99(mut waits: Vec<u64>) -> u64 {
+    waits.sort_unstable();
+    waits[(waits.len() * 99).div_ceil(100) - 1]
+}
 
 fn real(fault: &str, seed: &str, at: &str) -> Figures {
     let place = Place::new();
@@ -29,24 +37,32 @@ fn real(fault: &str, seed: &str, at: &str) -> Figures {
     let failed = visits.len() - good.len();
     let median = good[good.len() / 2];
     let slow_failures = visits.iter().filter(|it| it.0 != "200").map(|it| it.1.parse().unwrap());
-    let mut counted: Vec<u64> = slow_failures.filter(|wait| *wait > median).chain(good).collect();
-    counted.sort_unstable();
-    [failed as u64, counted[(counted.len() * 99).div_ceil(100) - 1]]
+    let counted = slow_failures.filter(|wait| *wait > median).chain(good.iter().copied()).collect();
+    [failed as u64, p99(good), p99(counted)]
 }
 
 fn model(fault: &str, seed: &str, at: &str) -> Figures {
     let file = format!("{FILES}/model.toml#{fault}");
     let set = format!("variants.{fault}.fault.0.at={at}s");
-    let ran = Place::new().run(&["run", &file, "--seed", seed, "--set", &set, "--no-files", "--json"]).exits(PASSED);
-    let summary: serde_json::Value = serde_json::from_str(&ran.out).unwrap();
-    ["failed", "latency_p99_ns"].map(|figure| summary["operations"][figure].as_u64().unwrap())
+    let place = Place::new();
+    let ran = place.run(&["run", &file, "--seed", seed, "--set", &set, "--no-page", "--json"]).exits(PASSED);
+    let summary: Value = serde_json::from_str(&ran.out).unwrap();
+    let [failed, reported] = ["failed", "latency_p99_ns"].map(|name| summary["operations"][name].as_u64().unwrap());
+    let trace = place.read(place.tree().iter().find(|name| name.ends_with("trace.jsonl")).unwrap());
+    let (mut begun, mut good) = (BTreeMap::new(), Vec::new());
+    for record in trace.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
+        let (Some(op), Some(time)) = (record["op"].as_u64(), record["t"].as_u64()) else { continue };
+        let start = *begun.entry(op).or_insert(time);
+        good.extend((record["outcome"] == "ok").then_some(time - start));
+    }
+    [failed, p99(good), reported]
 }
 
 /// For each fault, the sums over its runs.
 fn sums(side: fn(&str, &str, &str) -> Figures) -> [Figures; 3] {
     FAULTS.map(|fault| {
         let runs = RUNS.map(|(seed, at)| side(fault, seed, at));
-        [0, 1].map(|figure| runs.iter().map(|run| run[figure]).sum())
+        [0, 1, 2].map(|figure| runs.iter().map(|run| run[figure]).sum())
     })
 }
 
@@ -54,10 +70,10 @@ fn sums(side: fn(&str, &str, &str) -> Figures) -> [Figures; 3] {
 #[ignore = "needs Python 3 and HAProxy"]
 fn the_model_of_services_is_within_a_tenth_of_haproxy_and_ranks_faults_alike() {
     let (real, model) = (sums(real), sums(model));
-    let all = format!("[failed, p99] for {FAULTS:?}\nreal  {real:?}\nmodel {model:?}");
+    let all = format!("[failed, p99 of successes, p99] for {FAULTS:?}\nreal  {real:?}\nmodel {model:?}");
     println!("{all}");
     let near = |truth: u64, other: u64| truth.abs_diff(other) * 10 <= truth;
-    for figure in 0..2 {
+    for figure in 0..3 {
         let pairs = [0, 1, 2].map(|fault| (real[fault][figure], model[fault][figure]));
         for (real, model) in pairs {
             assert!(near(real, model), "{model} is not within 10 % of {real}: {all}");

@@ -522,8 +522,9 @@ fn shipped_violations_meet_their_premises_and_blame_no_setting_for_a_bug() {
         // How a run ends says nothing about an earlier violation.
         let is_about_the_end = |why: &str| why.contains("run end") || why.contains("the end");
         let lacks = lacks.filter(|(property, why)| !demands.contains(property) && !is_about_the_end(why));
-        // Some monitors lose track after a violation.
-        let lacks = lacks.filter(|(_, why)| !why.contains("after another violation") && !why.contains("granted twice"));
+        // These two monitors lose track as a result of a violation, so their reasons are no premises.
+        let results = ["after another violation", "a token was granted twice"];
+        let lacks = lacks.filter(|(_, why)| !results.iter().any(|result| why.starts_with(result)));
         wrong.extend(lacks.map(|lack| format!("{name}: {lack:?}")));
         let blamed = file.violates().iter().filter(|_| name.contains("bugs")).flat_map(|it| file.blamed_settings(it));
         wrong.extend(blamed.map(|weak| format!("{name}: {}", weak.setting)));

@@ -209,6 +209,7 @@ mod tests {
     use super::*;
     use crate::calling::rates::Recent;
     use faultlab_core::engine::Share;
+    use faultlab_core::engine::random::{Domain, Stream};
 
     impl Breaker {
         fn by_rate(share: Share, least: u32, window: Span, open_for: Span) -> Self {
@@ -216,7 +217,6 @@ mod tests {
             Self::by_rates(rates, open_for).with_probes(1)
         }
     }
-    use faultlab_core::engine::random::{Domain, Stream};
 
     fn at(millis: u64) -> LocalTime {
         LocalTime::from_nanos(millis * 1_000_000)
