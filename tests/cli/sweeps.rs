@@ -265,7 +265,7 @@ fn parts_make_the_whole() {
 #[test]
 fn a_merge_that_passes_says_that_its_scenario_has_changed() {
     let place = Place::new();
-    place.run(&["show", "echo/hello", "--out", "s.toml"]).exits(code::PASSED);
+    place.run(&["show", "echo/exactly_once_remembers", "--out", "s.toml"]).exits(code::PASSED);
     place.run(&["sweep", "s.toml", "--seeds", "40", "--shard", "1/1", "--quiet"]).exits(code::PASSED);
     place.write("s.toml", format!("seed = 77\n{}", place.read("s.toml").replace("seed ", "# seed ")));
     let part = place.tree().into_iter().find(|name| name.ends_with("sweep.jsonl")).unwrap();
