@@ -156,8 +156,6 @@ pub use faultlab_core::{actor, engine, protocol, sim};
 #[cfg(feature = "cli")]
 #[doc(inline)]
 pub use faultlab_import as import;
-#[doc(inline)]
-pub use faultlab_kit::{self as kit, counters, planted_bugs, settings};
 /// What the command does, as functions that return typed results.
 ///
 /// ```
@@ -179,5 +177,7 @@ pub use faultlab_ops as ops;
 pub use faultlab_policy as policy;
 #[doc(inline)]
 pub use faultlab_scenario as scenario;
+#[doc(inline)]
+pub use faultlab_scenario::{counters, kit, planted_bugs, settings};
 #[doc(inline)]
 pub use faultlab_search::{explore, testing};

@@ -24,7 +24,7 @@ static REFERENCE_KV: &[u8] = deflated!("demos/raft/kv", without = "store_test.go
 static REFERENCE_SERVER: &str = include_str!("../demos/raft/server.go");
 
 /// The gettext files, for `--lang zh-CN`.
-static CHINESE: &[u8] = deflated!("po/zh-CN");
+static CHINESE: &[u8] = deflated!("book/po/zh-CN");
 
 /// A run is many small values, and a sweep is a new world for every seed: with this allocator it takes about a tenth less time.
 #[global_allocator]

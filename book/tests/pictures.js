@@ -46,4 +46,4 @@ for (const { data, width, height } of frames) {
   before = now;
 }
 gif.finish();
-fs.writeFileSync(join(ROOT, 'assets/cluster.gif'), gif.bytes());
+fs.writeFileSync(join(ROOT, 'book/assets/cluster.gif'), gif.bytes());

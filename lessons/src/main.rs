@@ -15,7 +15,7 @@ fn main() -> ExitCode {
 
 /// The gettext files of the clone.
 fn chinese() -> Vec<String> {
-    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("../po/zh-CN")];
+    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("../book/po/zh-CN")];
     let mut texts = Vec::new();
     while let Some(folder) = folders.pop() {
         for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {

@@ -8,8 +8,7 @@ pub use faultlab_core::engine::trace::{Outcome, RecordId};
 pub use faultlab_core::engine::{LocalTime, NodeId, Rate, Share, Span, SpanRange, Time};
 pub use faultlab_core::protocol;
 pub use faultlab_core::sim::workload::Pace;
-pub use faultlab_kit::{counters, settings};
-pub use faultlab_scenario::{NoSettings, SettingProblem};
+pub use faultlab_scenario::{NoSettings, SettingProblem, counters, settings};
 
 pub use crate::Lesson;
 pub use crate::bridge::{Millis, clock, millis, span};

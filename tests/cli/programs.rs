@@ -305,7 +305,7 @@ fn glomers_takes_levels_and_the_options_of_maelstrom() {
 /// The command may be killed right after it has started a launcher, whose parent is then another process.
 #[test]
 fn a_launcher_ends_if_its_command_is_gone() {
-    Place::new().run(&["--tether-traced", "0", "/bin/true"]).exits(127);
+    Place::new().run(&["--ptrace-traced", "0", "/bin/true"]).exits(127);
 }
 
 #[test]

@@ -32,8 +32,23 @@ fn a_module_uses_none_that_stands_above_it_in_its_crate() {
 }
 
 /// The rooms of `faultlab-scenario`, from low to high, as its `lib.rs` lists them.
-const ROOMS: &[&str] =
-    &["reading", "tables", "faults", "file", "pattern", "running", "validate", "plans", "catalogue", "schema", "load"];
+const ROOMS: &[&str] = &[
+    "reading",
+    "tables",
+    "faults",
+    "file",
+    "pattern",
+    "running",
+    "validate",
+    "plans",
+    "catalogue",
+    "schema",
+    "load",
+    "kit",
+];
+
+/// Macros are named at the root of their crate.
+const MACROS: &[&str] = &["counters", "forward"];
 
 /// What a line names directly behind a path. A longer path that ends in this one is another, and `super::*` is how a test module
 /// imports the file that it stands in.
@@ -57,7 +72,8 @@ fn every_room_of_the_scenario_layer_uses_only_itself_and_those_below() {
         let source = std::fs::read_to_string(&path).unwrap();
         for line in source.lines().filter(|line| !line.trim_start().starts_with("//")) {
             let up = "super::".repeat(module.len());
-            for other in behind(line, "crate::").into_iter().chain(behind(line, &up)).filter(|name| *name != "forward")
+            for other in
+                behind(line, "crate::").into_iter().chain(behind(line, &up)).filter(|name| !MACROS.contains(name))
             {
                 // An item of the crate's `lib.rs` or a group of rooms would hide which room is used.
                 let other = rank(other).unwrap_or_else(|| panic!("{}: name the room: {line}", path.display()));

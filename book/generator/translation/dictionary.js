@@ -1,4 +1,4 @@
-// The gettext files in `po/zh-CN`. Together they are one dictionary: a message stands in the file of the first page that has it.
+// The gettext files in `book/po/zh-CN`. Together they are one dictionary: a message stands in the file of the first page that has it.
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { po } from 'gettext-parser';
@@ -12,7 +12,7 @@ import { carriedOver, shapeOf } from './message.js';
  */
 
 export const LANGUAGE = 'zh-CN';
-export const FOLDER = `po/${LANGUAGE}`;
+export const FOLDER = `book/po/${LANGUAGE}`;
 
 /** Gettext's own separator of a context and its message. */
 const GLUE = '\u0004';

@@ -1,4 +1,4 @@
-// The vocabulary in `po/zh-CN/terms.toml`.
+// The vocabulary in `book/po/zh-CN/terms.toml`.
 import { parse } from 'smol-toml';
 import { read } from '../faultlab.js';
 import { FOLDER } from './dictionary.js';

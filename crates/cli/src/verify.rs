@@ -13,7 +13,7 @@ use std::process::{Command, Stdio};
 
 /// Runs the scenario again in a fresh process and compares its trace and its digest with those in `folder`.
 pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder: &Path) -> super::Result {
-    let again = tether::Folder::new().map_err(|trouble| failed(&trouble.to_string()))?;
+    let again = faultlab_ptrace::Folder::new().map_err(|trouble| failed(&trouble.to_string()))?;
     let trace = run_again(scenario, seed, drawn, &again.path().join("out"))?;
     let first = folder.join("trace.jsonl");
     let found = diff::compare(&first, &trace)?;

@@ -15,10 +15,12 @@
 //! 7. `validate`: what the types cannot rule out
 //! 8. `plans`: other scenarios made from one, as sweeps need them
 //! 9. `catalogue`, `schema` and `load`: the interface for everything that runs scenarios
+//! 10. [`kit`]: what a pattern need not write itself
 
 mod catalogue;
 mod faults;
 mod file;
+pub mod kit;
 mod load;
 mod pattern;
 mod plans;

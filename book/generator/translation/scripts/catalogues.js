@@ -8,7 +8,7 @@ import { hasWords, literal, normalised } from '../message.js';
 import { sliderLabels, stillLabels } from './figures.js';
 import { PARTS, textsOfScripts } from './interface.js';
 import { comments, labTexts } from './lab.js';
-import { stringsIn } from './rust.js';
+import { sourcesOf, stringsIn } from './rust.js';
 import { budgetUnits, challenges, claims, claimsIn, cures, descriptions, narrations, pictureLabels, roles, titles, violations } from './simulator.js';
 
 /**
@@ -47,16 +47,16 @@ function ofPatterns(patterns) {
     { texts: longestFirst(folders.flatMap(violations)), file: `simulator/violations/${file}`, topic: 'violations' },
     { texts: longestFirst(folders.flatMap(cures)), file: `simulator/cures/${file}`, context: 'cures', topic: 'cures' },
   ];
-  const common = ofMonitors('common', ['crates/check/src', 'crates/kit/src', 'crates/history/src/linearizability', 'crates/scenario/src/running', 'crates/scenario/src/plans', 'crates/scenario/src/pattern']);
+  const common = ofMonitors('common', ['crates/check/src', 'crates/scenario/src/kit', 'crates/history/src/linearizability', 'crates/scenario/src/running', 'crates/scenario/src/plans', 'crates/scenario/src/pattern']);
   // The patterns of a group share monitors and narrators.
-  const groups = new Map([...new Set(patterns.map(({ group }) => group))].map((group) => [group, ofMonitors(group, [`crates/patterns/${group}/src`])]));
+  const groups = new Map([...new Set(patterns.map(({ group }) => group))].map((group) => [group, ofMonitors(group, [sourcesOf(group)])]));
   return patterns.flatMap(({ name, group }) => [
     [`scenarios/${name}`, [{ texts: descriptions(name), file: `simulator/${name}` }]],
     [`patterns/${name}`, [
       { texts: claims(name), file: `simulator/${name}`, areClaims: true },
       { texts: roles(name), file: 'simulator/roles', context: 'script' },
       { texts: pictureLabels({ name, group }), file: `simulator/${name}` },
-      { texts: longestFirst(narrations(`crates/patterns/${group}/src`)), file: `simulator/narration/${group}`, context: 'narration', topic: `narration of ${name}` },
+      { texts: longestFirst(narrations(sourcesOf(group))), file: `simulator/narration/${group}`, context: 'narration', topic: `narration of ${name}` },
       { texts: narrations('crates/scenario/src/pattern').filter(({ text }) => text.endsWith('.')), file: 'simulator/narration/common', context: 'narration', topic: `narration of ${name}` },
       ...groups.get(group) ?? [], ...common, forms('violations'), forms('cures'),
     ]],

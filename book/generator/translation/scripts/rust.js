@@ -41,3 +41,9 @@ export const stringsIn = (paths) => paths.flatMap((path) => stringsOf(read(path)
 
 /** A form with fewer words would fit too many texts. @param {{ text: string }} form */
 export const isDistinct = ({ text }) => (text.match(/[a-z]{2,}/gi) ?? []).length >= 2 && text.replace(/\{\d+\}|\W/g, '').length >= 8;
+
+/**
+ * The folder with the sources of a group of patterns.
+ * @param {string} group
+ */
+export const sourcesOf = (group) => (group === 'programs' ? 'crates/programs/src' : `crates/patterns/${group}/src`);

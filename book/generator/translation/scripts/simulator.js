@@ -5,7 +5,7 @@ import { parse } from 'smol-toml';
 import { START } from '../../../web/playground/start.js';
 import { readChallenges } from '../../challenges.js';
 import { ROOT, pattern, read } from '../../faultlab.js';
-import { isDistinct, rustFiles, stringsIn, stringsOf } from './rust.js';
+import { isDistinct, rustFiles, sourcesOf, stringsIn, stringsOf } from './rust.js';
 
 /** @typedef {import('./interface.js').Text} Text */
 /** @typedef {{ title?: string, about?: string, story?: import('../../figures/story.js').Story, variants?: Record<string, Scenario> }} Scenario */
@@ -57,7 +57,7 @@ export function cures(folder) {
 
 /** The words in a pattern's own picture. @param {{ name: string, group: string }} listed */
 export function pictureLabels({ name, group }) {
-  const pictures = rustFiles(`crates/patterns/${group}/src`).filter((path) => [`/${name}/picture.rs`, `/${name}/drawing.rs`].some((end) => path.endsWith(end)));
+  const pictures = rustFiles(sourcesOf(group)).filter((path) => [`/${name}/picture.rs`, `/${name}/drawing.rs`].some((end) => path.endsWith(end)));
   const words = stringsIn(pictures).filter(({ text }) => !text.includes('{')).map(({ text }) => text);
   return noted('A label in a picture', words);
 }

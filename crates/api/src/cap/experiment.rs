@@ -46,8 +46,11 @@ impl Experiment {
     /// What is wrong with the conditions, and the cure.
     pub fn problem(&self) -> Option<(String, String)> {
         let (millis, secs) = (Span::from_millis, Span::from_secs);
-        let number = |name, value: u32, least, most| faultlab_kit::problem(["", name], &value, &[], &[least], &[most]);
-        let time = |name, value: Span, least, most| faultlab_kit::problem(["", name], &value, &[], &[least], &[most]);
+        let number =
+            |name, value: u32, least, most| faultlab_scenario::kit::problem(["", name], &value, &[], &[least], &[most]);
+        let time = |name, value: Span, least, most| {
+            faultlab_scenario::kit::problem(["", name], &value, &[], &[least], &[most])
+        };
         let range = number("sites", self.sites, 3, 9)
             .or_else(|| number("minority", self.cut(), 1, (self.sites - 1) / 2))
             .or_else(|| time("partition", self.partition, millis(250), secs(120)))

@@ -55,7 +55,7 @@ fn config(arguments: &Arguments, options: &Options) -> Table {
     table([
         ("command", Some([&[program], &args[..]].concat().into())),
         ("nodes", Some(options.servers().into())),
-        ("time", time.as_deref().or((!tether::CAN_SIMULATE).then_some("real")).and_then(text)),
+        ("time", time.as_deref().or((!faultlab_ptrace::CAN_SIMULATE).then_some("real")).and_then(text)),
         ("topology", options.topology.as_ref().and_then(text)),
     ])
 }

@@ -115,7 +115,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         output::result(
             "\nThe run passes, and the sweep finds a customer who is charged twice. README.md has the fix.\n",
         )?;
-        if !tether::CAN_SIMULATE {
+        if !faultlab_ptrace::CAN_SIMULATE {
             output::note(application::ELSEWHERE);
         }
     }

@@ -93,7 +93,7 @@ pub(super) fn start(
         batch.put(name, text)?;
     }
     batch.finish()?;
-    if !tether::CAN_SIMULATE {
+    if !faultlab_ptrace::CAN_SIMULATE {
         output::note(
             "Faultlab checks a store only on Linux x86-64, so use such a virtual machine or container for that.",
         );

@@ -1,6 +1,6 @@
 //! The bugs that can be planted: each a single `if` at the rule that it breaks.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "services";
     LateOnesVanish = "late-ones-vanish", caught by "requests-add-up" in "late_ones_vanish":
         "An instance drops late requests from its queue without an answer, so their callers wait for the whole timeout. Needs `drop_late` and a queue that is long enough.";

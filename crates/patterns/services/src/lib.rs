@@ -35,7 +35,7 @@ pub mod events;
 pub mod testing;
 /// What is settled before a run and never changes.
 pub mod fixed {
-    pub use faultlab_kit::Fixed;
+    pub use faultlab_scenario::kit::Fixed;
 }
 mod gauges;
 #[doc(hidden)]
@@ -75,7 +75,7 @@ use message::{Msg, Visit};
 use properties::{Nodes, OnCall, Traces};
 use topology::Topology;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Calls that clients and services made, retries not counted
     CALLS = "calls";
     /// Requests that were sent after a failed attempt

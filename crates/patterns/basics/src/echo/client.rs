@@ -8,7 +8,7 @@ use super::message::{Answer, Echo, Memory, Msg, RequestId, Timer, Write};
 use super::{Config, Delivery, Numbering, RETRIES};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client::{Event, Policy, Requests, numbers_after};
+use faultlab_scenario::kit::client::{Event, Policy, Requests, numbers_after};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,7 +3,7 @@
 use faultlab_core::actor::{Durable, Protocol};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Stream;
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;

@@ -52,7 +52,7 @@ pub enum Numbering {
     Clock,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of an echo scenario.
     pub struct Config in "config" {
         /// The delivery guarantee: "at-most-once", "at-least-once" or "exactly-once".
@@ -69,7 +69,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of an echo scenario.
     pub struct Load in "workload" {
         /// How many clients there are.
@@ -88,7 +88,7 @@ fn thinking(least: u64, most: u64) -> Pace {
 
 /// The bugs that can be planted, each a single `if` at the place whose rule it breaks.
 pub mod bugs {
-    faultlab_kit::planted_bugs! {
+    faultlab_scenario::planted_bugs! {
         "echo";
         RememberOneClient = "remember-one-client", caught by "no-request-is-executed-twice" in "remember_one_client":
             "The server remembers only the last request of the client that asked last: a request that is repeated after another client's request is executed twice. Needs two clients and a lost reply.";
@@ -102,7 +102,7 @@ pub mod bugs {
     }
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Requests that a client repeated because no reply arrived in time
     RETRIES = "retries";
     /// Requests that the server executed

@@ -20,7 +20,7 @@ pub enum OnStepBack {
     Continue,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of an ids scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -41,7 +41,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of an ids scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -52,7 +52,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "ids";
     SequenceWraps = "sequence-wraps", caught by "ids-are-unique" in "sequence_wraps":
         "A generator that has used up the sequence of a millisecond begins with 0 again, in the same millisecond. Needs a burst.";

@@ -2,7 +2,7 @@
 
 use faultlab_core::actor::{Context, Durable, Protocol};
 use faultlab_core::debug_as_display;
-use faultlab_kit::client::{self, Reply, Rpc};
+use faultlab_scenario::kit::client::{self, Reply, Rpc};
 use serde::Deserialize;
 use std::fmt;
 

@@ -18,8 +18,8 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::client::{Client, GIVEN_UP, Policy, RETRIES};
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::client::{Client, GIVEN_UP, Policy, RETRIES};
 use faultlab_scenario::{
     Class, Counter, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tradeoff, read_debug,
 };

@@ -1,6 +1,6 @@
 //! A client: acquires the lock, reads the number, works, writes it back, and releases the lock.
 //!
-//! It does not use [`faultlab_kit::client`], which repeats one unchanged request for each operation. An addition is three requests to
+//! It does not use [`faultlab_scenario::kit::client`], which repeats one unchanged request for each operation. An addition is three requests to
 //! two servers under one deadline, and each attempt to get the lock carries the time at which it was sent.
 
 use super::message::{Add, Answer, Disk, LOCK, Msg, STORAGE, Timer, Token};

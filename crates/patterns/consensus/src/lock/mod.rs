@@ -33,7 +33,7 @@ use message::{Add, Answer, Msg};
 const SHORT_WORK: SpanRange = SpanRange { min: Span::from_millis(5), max: Span::from_millis(50) };
 const LONG_WORK: SpanRange = SpanRange { min: Span::from_millis(100), max: Span::from_millis(300) };
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a lock scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -58,7 +58,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a lock scenario.
     pub struct Load in "workload" {
         /// How many clients add to the number.
@@ -68,7 +68,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "lock";
     ReadsUnchecked = "reads-unchecked", caught by "no-addition-is-lost" in "reads_unchecked":
         "The storage checks the tokens of writes, but not of reads. The client with the newer token has read already when a late write with the older one is accepted. Needs a write that is delayed for longer than a lease.";
@@ -90,7 +90,7 @@ faultlab_kit::planted_bugs! {
         "Redlock's description asks for delayed restarts: a server that has crashed stays away for as long as a lease lasts.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Times the lock was granted, renewals not counted
     GRANTS = "grants";
     /// Requests that a client repeated, attempts to get the lock included

@@ -19,7 +19,7 @@ use faultlab_scenario::{
 };
 use message::{Msg, Propose};
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a paxos scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -36,7 +36,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a paxos scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -47,7 +47,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "paxos";
     IgnoresAccepted = "ignores-accepted", caught by "only-one-value-is-chosen" in "ignores_accepted":
         "A proposer proposes its own value, although a promise has reported an accepted one.";
@@ -60,7 +60,7 @@ faultlab_kit::planted_bugs! {
         "Paxos Made Simple lets an acceptor refuse only because of a prepare, which misleads those who send accepts to all acceptors.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Ballots that proposers began
     BALLOTS = "ballots";
 }

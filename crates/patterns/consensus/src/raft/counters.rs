@@ -1,6 +1,6 @@
 //! Everything that a run of the log counts, the core and the service together.
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// elections won
     ELECTIONS = "elections";
     /// terms in which a server requested votes

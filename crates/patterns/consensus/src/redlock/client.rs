@@ -1,6 +1,6 @@
 //! A client: takes the lock, works, checks the lock, writes, and releases the lock.
 //!
-//! It does not use [`faultlab_kit::client`], which repeats one request to one server. Each attempt here has a new value, and goes to all.
+//! It does not use [`faultlab_scenario::kit::client`], which repeats one request to one server. Each attempt here has a new value, and goes to all.
 
 use super::message::{Answer, Job, Msg, Round, Timer, Value};
 use super::{Bug, Config, RETRIES};

@@ -35,7 +35,7 @@ pub enum Mode {
     Failover,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a redlock scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -68,7 +68,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a redlock scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -79,7 +79,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "redlock";
     PlainDel = "plain-del", caught by "one-holder-at-a-time" in "plain_del":
         "The key is deleted whatever its value is. A client that fails to get the lock cleans up on all servers, and so deletes the holder's keys.";
@@ -89,7 +89,7 @@ faultlab_kit::planted_bugs! {
         "Steps 3 and 4 of Redlock's description subtract the elapsed time for this reason.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Repeated attempts to get the lock
     RETRIES = "retries";
 }

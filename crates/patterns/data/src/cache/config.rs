@@ -23,7 +23,7 @@ pub enum OnWrite {
     Nothing,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a cache scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -59,7 +59,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a cache scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -74,7 +74,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "cache";
     AbsenceNotDeleted = "absence-not-deleted", caught by "stale-values-leave" in "absence_not_deleted":
         "A delete removes a value, but not the note that a row does not exist. The row stays invisible after it is inserted. Needs `cache_absence`.";

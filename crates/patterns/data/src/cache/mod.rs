@@ -26,7 +26,7 @@ use faultlab_scenario::{
 };
 use message::{Answer, Msg, Op};
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Lookups that the cache answered with an entry
     HITS = "hits";
     /// Reads that reached the database

@@ -5,7 +5,7 @@ use super::{Bug, Config, HITS, REJECTED_FILLS};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_kit::client::numbers_after;
+use faultlab_scenario::kit::client::numbers_after;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Entry {

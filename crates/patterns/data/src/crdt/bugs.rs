@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "crdt";
     ReusedIdentity = "reused-identity", caught by "dots-are-unique" in "reused_identity":
         "A replica that keeps its data in memory restarts under its old identity, and numbers its updates from 1 again. Its peers discard them as duplicates. Needs a crash, and an update before the replica has caught up.";

@@ -5,7 +5,7 @@ use super::message::{Msg, Timer};
 use super::{Answer, Config, Op, RETRIES};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client::{Event, Policy, Requests, numbers_after};
+use faultlab_scenario::kit::client::{Event, Policy, Requests, numbers_after};
 
 /// Properties read its requests, to learn which operation a replica has carried out.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,7 +3,7 @@
 use super::Bug;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::problem;
+use faultlab_scenario::kit::problem;
 use faultlab_scenario::{Class, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -45,7 +45,7 @@ pub enum Profile {
     Akka,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// Settings of the replicas and their clients.
     #[derive(Hash)]
     #[non_exhaustive]

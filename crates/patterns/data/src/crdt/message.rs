@@ -5,7 +5,7 @@ use super::types::{Document, Dots, Update};
 use super::{Answer, Op};
 use faultlab_core::actor::Protocol;
 use faultlab_core::debug_as_display;
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 use std::fmt;
 use std::sync::Arc;
 

@@ -24,7 +24,7 @@ pub use operation::{Answer, Op};
 pub use pattern::Crdt;
 pub use types::{Document, Identity, Update};
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Updates that replicas made for their clients
     UPDATES = "updates";
     /// Bytes of states, deltas and operations that replicas sent

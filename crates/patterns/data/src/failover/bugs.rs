@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "failover";
     PromotesAny = "promotes-any", caught by "new-primaries-are-complete" in "promotes_any":
         "A monitor promotes the first server of its list that answers, and does not compare the logs. Needs a replica that lags behind.";

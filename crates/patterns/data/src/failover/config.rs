@@ -5,7 +5,7 @@ use crate::replication::stream::Durability;
 use crate::replication::{Persistence, SavePoint};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::problem;
+use faultlab_scenario::kit::problem;
 use faultlab_scenario::{Class, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,7 @@ pub enum Reads {
     CaughtUpReplica,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a failover scenario.
     #[derive(Hash)]
     #[non_exhaustive]

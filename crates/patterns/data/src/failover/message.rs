@@ -8,7 +8,7 @@ use crate::replication::persistence::FileWrite;
 use crate::replication::received::Received;
 use faultlab_core::actor::{Durable, Protocol};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 use std::fmt;
 
 /// A message.

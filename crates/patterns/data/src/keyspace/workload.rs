@@ -34,7 +34,7 @@ impl Mix {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a key-value store.
     #[non_exhaustive]
     pub struct Load in "workload" {

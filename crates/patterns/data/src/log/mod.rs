@@ -21,7 +21,7 @@ pub use scenario::config::{Acks, Config, Isolation, Rebalance};
 pub use scenario::load::Load;
 pub use scenario::profile::Profile;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Records that a leader acknowledged to a producer
     ACKNOWLEDGED = "records_acknowledged";
     /// Records that consumers processed, repetitions included

@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "quorum";
     CountedTwice = "counted-twice", caught by "quorums-are-complete" in "counted_twice":
         "A coordinator counts answers, not replicas. An answer that arrives twice completes a quorum. Needs a repeated message.";

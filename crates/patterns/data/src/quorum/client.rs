@@ -9,7 +9,7 @@ use super::{Config, RETRIES};
 use crate::keyspace::{Answer, Op, Value};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client::numbers_after;
+use faultlab_scenario::kit::client::numbers_after;
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -3,8 +3,8 @@
 use super::{Bug, Profile};
 use crate::keyspace::Guarantee;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::problem;
 use faultlab_scenario::SettingProblem;
+use faultlab_scenario::kit::problem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -63,7 +63,7 @@ fn yes() -> bool {
     true
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// Settings of the servers and their clients.
     #[derive(Hash)]
     #[non_exhaustive]

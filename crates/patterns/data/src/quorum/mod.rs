@@ -26,7 +26,7 @@ pub use config::{Config, Conflicts, Join, ReadRepair, Timestamps};
 pub use pattern::Quorum;
 pub use profile::Profile;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Requests that a coordinator refused because too few replicas were reachable
     UNAVAILABLE = "unavailable";
     /// Times another server was asked in place of a replica

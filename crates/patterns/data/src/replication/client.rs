@@ -9,7 +9,7 @@ use crate::keyspace::{Answer, Key, Op};
 use faultlab_core::actor::{Context, Line, OpId};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::client::{GIVEN_UP, RETRIES, Timer, numbers_after};
+use faultlab_scenario::kit::client::{GIVEN_UP, RETRIES, Timer, numbers_after};
 
 /// After so many redirections in a row a client pauses, because the servers disagree.
 const MOST_REDIRECTIONS: u32 = 5;

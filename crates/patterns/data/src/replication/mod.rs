@@ -28,7 +28,7 @@ pub use persistence::{Persistence, SavePoint};
 
 use crate::keyspace::{Answer, Op};
 use faultlab_core::actor::{Durable, Protocol};
-use faultlab_kit::client::Timer;
+use faultlab_scenario::kit::client::Timer;
 use log::{Contents, Log, LogWrite};
 use message::{Call, Stream};
 use persistence::FileWrite;
@@ -59,7 +59,7 @@ pub(crate) trait Replicated: Protocol<Op = Op, Ret = Answer, Timer: From<Timer>>
     fn call(call: Call) -> Self;
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Replicas that became primaries
     FAILOVERS = "failovers";
     /// Times a replica discarded its data for a full copy of the primary's

@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "shards";
     NoAsk = "no-ask", caught by "only-failovers-lose-data" in "no_ask":
         "The source of a migration answers for keys that it has given away, so they seem to be deleted. Needs a read during a migration.";

@@ -6,7 +6,7 @@ use crate::replication::stream::Durability;
 use crate::replication::{Persistence, SavePoint};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::problem;
+use faultlab_scenario::kit::problem;
 use faultlab_scenario::{Class, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -38,7 +38,7 @@ pub struct Reshard {
     pub to: u32,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a scenario with shards.
     #[derive(Hash)]
     #[non_exhaustive]

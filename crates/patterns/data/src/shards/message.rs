@@ -12,7 +12,7 @@ use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
 use faultlab_consensus::raft::message::{CoreTimer, Message};
 use faultlab_core::actor::{Embeds, Protocol};
 use faultlab_core::engine::{LocalTime, NodeId};
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 use std::fmt;
 use std::sync::Arc;
 

@@ -39,8 +39,8 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::client::{GIVEN_UP, RETRIES};
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::client::{GIVEN_UP, RETRIES};
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
     Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,

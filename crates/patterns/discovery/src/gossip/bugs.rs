@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "gossip";
     AliveWinsTies = "alive-wins-ties", caught by "old-news-never-wins" in "alive_wins_ties":
         "A rumour that a member is alive overrides a suspicion or a death of the same incarnation. A late message revives a member that has crashed.";

@@ -2,7 +2,7 @@
 
 use super::bugs::Bug;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::problem;
+use faultlab_scenario::kit::problem;
 use faultlab_scenario::{MAX_SERVERS, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -74,7 +74,7 @@ pub enum Election {
     Ring,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
 /// Settings of the members. The times and counts are those of memberlist and Serf in a local network, unless `profile` names another system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

@@ -8,7 +8,7 @@ use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::workload::Workload;
 use faultlab_scenario::Pace;
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a gossip scenario. Members are busy without it.
     #[non_exhaustive]
     pub struct Load in "workload" {

@@ -37,7 +37,7 @@ use message::Command;
 use std::sync::Arc;
 use view::{Name, View};
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Probes that members began
     PROBES = "probes";
     /// Probes without a direct answer, for which a member asked others for help

@@ -3,7 +3,7 @@
 //! Every bug has a scenario in `scenarios/registry/bugs/` in which the property named here catches it; without the bug the
 //! same scenario breaks nothing. A test (`zoo`) says so for all of them.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "registry";
     RenewsByAddress = "renews-by-address", caught by "no-lease-outlives-its-bound" in "renews_by_address":
         "A renewal extends every lease at its sender's address, including the lease of the previous instance. Needs an address that is reused within a lease.";

@@ -1,6 +1,6 @@
 //! Everything that a run of a registry counts.
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// registrations that a registry confirmed
     REGISTRATIONS = "registrations";
     /// deregistrations that a registry confirmed

@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "federated";
     LateUpdate = "late-update", caught by "model-is-the-aggregate" in "late_update":
         "The server does not compare the round of an update with its own. A late update joins the next round.";

@@ -6,8 +6,8 @@ use super::message::{Change, Checkpoint, Job, Msg, SERVER, Timer};
 use super::{Bug, Federation, learning};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::Fixed;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Fixed;
+use faultlab_scenario::kit::Vector;
 use std::sync::Arc;
 
 /// Works on its latest job, and abandons it when a later one comes. It has no disk.

@@ -2,7 +2,7 @@
 
 use super::Bug;
 use faultlab_core::engine::{ByteRate, Bytes, NodeId, Share, Span, SpanRange};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 use faultlab_scenario::{Latency, MAX_CLIENTS, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,7 @@ const MILLISECOND: Span = Span::from_millis(1);
 const THOUSAND: Real = Real::new(1_000.0);
 const HOUR: Span = Span::from_secs(3_600);
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a federated scenario.
     pub struct Config in "config" {
         /// How many clients there are. A `client` column in the data takes its place.
@@ -81,7 +81,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a federated scenario: the data.
     pub struct Load in "workload" {
         /// A file such as "patients.csv", with a header and a row for each example. If left out, clusters are drawn.

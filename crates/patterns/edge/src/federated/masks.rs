@@ -11,7 +11,7 @@ use super::config::Secure;
 use faultlab_core::actor::Choices;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Draws;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Vector;
 use std::fmt;
 use std::sync::Arc;
 

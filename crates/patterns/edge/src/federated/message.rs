@@ -3,7 +3,7 @@
 use super::masks::{Masked, Member, Share};
 use faultlab_core::actor::{Durable, Protocol};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Vector;
 use std::fmt;
 use std::sync::Arc;
 

@@ -28,9 +28,9 @@ use faultlab_core::engine::network::pipe::Bandwidth;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::Fixed;
-use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::Fixed;
+use faultlab_scenario::kit::remarked;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
     Class, Counter, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
@@ -38,7 +38,7 @@ use faultlab_scenario::{
 use learning::{Data, Score, Softmax, Task};
 use message::{Checkpoint, Msg, SERVER};
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// New models
     MODELS = "models";
     /// Rounds without enough updates, rows or shares for a new model

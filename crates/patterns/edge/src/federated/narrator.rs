@@ -9,8 +9,8 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::Fixed;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
+use faultlab_scenario::kit::Fixed;
 use faultlab_scenario::{Narrator, finished_exchange};
 
 const MODEL: &str = "The model of the server";

@@ -8,9 +8,9 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::Fixed;
 use faultlab_scenario::Observer;
 use faultlab_scenario::drawing::{Axis, Drawing, Ink, Panel, Point, Shape, seconds};
+use faultlab_scenario::kit::Fixed;
 
 /// More lanes could not be told apart. The first and the last clients are shown, since they are the liars and the stragglers.
 const MOST_LANES: usize = 24;

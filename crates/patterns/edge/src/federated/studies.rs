@@ -7,8 +7,8 @@ use super::{Config, Federation, Load, STALENESS, cluster};
 use crate::measured;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::{Setup, World};
-use faultlab_kit::Fixed;
 use faultlab_scenario::Latency;
+use faultlab_scenario::kit::Fixed;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 pub(super) const ALL: &[Model] = &[CENTRAL, DRIFT, STRAGGLERS, BUFFER];

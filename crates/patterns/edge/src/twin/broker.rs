@@ -6,7 +6,7 @@ use super::mqtt::{Connection, Packet, Session, Store};
 use super::{ACKNOWLEDGED, Bug, Config, DROPPED_AT_BROKER};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::Fixed;
+use faultlab_scenario::kit::Fixed;
 
 /// Acknowledges readings, queues them for the twin, and passes shadow messages on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

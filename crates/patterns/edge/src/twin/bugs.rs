@@ -1,6 +1,6 @@
 //! The bugs that can be planted.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "twin";
     NoGet = "no-get", caught by "device-and-shadow-agree" in "no_get":
         "The gateway does not fetch the shadows after it reconnects. It never learns what was desired while it was away.";

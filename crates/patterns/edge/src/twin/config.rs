@@ -2,7 +2,7 @@
 
 use super::Bug;
 use faultlab_core::engine::{NodeId, Share, Span, SpanRange};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 use faultlab_scenario::{Latency, Pace, SettingProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -14,7 +14,7 @@ const fn millis(min: u64, max: u64) -> SpanRange {
 const MILLISECOND: Span = Span::from_millis(1);
 const MILLION: Real = Real::new(1e6);
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a twin scenario.
     pub struct Config in "config" {
         /// How many devices there are. Each measures and controls one temperature.
@@ -75,7 +75,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a twin scenario.
     pub struct Load in "workload" {
         /// When the user changes a setpoint: { think = "1s..2s" } after the last change, or at a fixed { rate = "2/s" }.

@@ -6,7 +6,7 @@ use super::mqtt::{Change, Client, Event, Packet, Session};
 use super::{Bug, Config, DROPPED_AT_GATEWAY, READINGS};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::Fixed;
+use faultlab_scenario::kit::Fixed;
 
 /// Speaks radio to the devices and MQTT to the broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

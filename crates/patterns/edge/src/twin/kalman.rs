@@ -2,7 +2,7 @@
 
 use super::Config;
 use super::message::Reading;
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 
 /// What the twin believes at the step of its newest reading.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -4,7 +4,7 @@ use super::mqtt::{Change, Packet, Store};
 use faultlab_core::actor::{Durable, OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 use serde::Deserialize;
 
 /// The cloud service with the shadows and the twin.

@@ -33,9 +33,9 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::Fixed;
-use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::Fixed;
+use faultlab_scenario::kit::remarked;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
     Class, Counter, Gauge, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
@@ -43,7 +43,7 @@ use faultlab_scenario::{
 };
 use message::{Answer, GATEWAY, Msg, Op};
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Readings that reached the gateway
     READINGS = "readings";
     /// Readings that the broker acknowledged

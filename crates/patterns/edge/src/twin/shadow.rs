@@ -8,7 +8,7 @@ use super::{Bug, CONFLICTS, Config, DELIVERED, UNSAFE_COMMANDS};
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_kit::Fixed;
+use faultlab_scenario::kit::Fixed;
 
 /// Subscribes to the readings and to the requests of the gateway, and answers the app.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

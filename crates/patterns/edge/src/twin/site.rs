@@ -6,9 +6,9 @@ use super::message::{Answer, BROKER, DeviceId, Disk, GATEWAY, INITIAL, Msg, Op, 
 use super::message::{Timer, Write, node_of};
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::{NodeId, Time};
-use faultlab_kit::Fixed;
-use faultlab_kit::Real;
-use faultlab_kit::real::normal;
+use faultlab_scenario::kit::Fixed;
+use faultlab_scenario::kit::Real;
+use faultlab_scenario::kit::real::normal;
 
 /// The true temperatures. No fault affects the plant, and it goes on while its devices are down.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

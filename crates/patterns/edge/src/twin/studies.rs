@@ -10,7 +10,7 @@ use faultlab_core::engine::network::LinkSettings;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Share, Span, SpanRange};
 use faultlab_core::sim::{Setup, World};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 use faultlab_scenario::{Latency, Pattern};
 

@@ -1,6 +1,6 @@
 //! The bugs that can be planted, each a single `if` at the place whose rule it breaks.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "configuration";
     TakesWhatDiffers = "takes-what-differs", caught by "revisions-never-go-back" in "takes_what_differs":
         "An instance takes over every revision that differs from its own, also an older one. Needs a server that lags behind the one that was asked before.";

@@ -22,7 +22,7 @@ pub enum Follow {
     Watch,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// Settings of a configuration centre and of the instances that it configures. The defaults are those of a centre whose changes are watched,
     /// unless `profile` names a system whose defaults apply.
     #[derive(Hash)]

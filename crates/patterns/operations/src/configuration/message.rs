@@ -6,7 +6,7 @@ use super::release::{Book, Mark, Quality, Release, Value, Version};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 use std::sync::Arc;
 
 /// The server that decides what is released. The others copy from it.

@@ -31,7 +31,7 @@ pub use config::{Config, Follow};
 pub use pattern::{Configuration, Load};
 pub use profile::Profile;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Revisions that were released, rollbacks included
     RELEASED = "released";
     /// Changes that the centre refused

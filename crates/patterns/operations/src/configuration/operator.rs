@@ -5,7 +5,7 @@ use super::disk::{Disk, Write};
 use super::message::{Answer, Change, FIRST, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client::{Event, Policy, Requests, numbers_after};
+use faultlab_scenario::kit::client::{Event, Policy, Requests, numbers_after};
 
 /// An operator's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -22,7 +22,7 @@ use faultlab_scenario::{
 };
 use std::sync::Arc;
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a configuration scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {

@@ -7,7 +7,7 @@ use super::config::{Config, Follow};
 use super::pattern::Load;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Share, Span, SpanRange};
-use faultlab_kit::percent;
+use faultlab_scenario::kit::percent;
 use faultlab_scenario::{Class, Pace};
 
 /// Draws other settings.

@@ -64,7 +64,7 @@ pub enum Trigger {
     Edge,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of an operator scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -117,7 +117,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of an operator scenario.
     pub struct Load in "workload" {
         /// How many users change the clusters.
@@ -135,7 +135,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "operator";
     DeleteByName = "delete-by-name", caught by "no-used-volume-is-deleted" in "delete_by_name":
         "The operator deletes objects by their names. After a restart it sees an old list, and deletes the volume that now has the name of one that was to go. Needs an API server that lags behind, and a restart.";
@@ -169,7 +169,7 @@ faultlab_kit::planted_bugs! {
         "multigres/multigres-operator #301: errors were logged and not returned, so a deletion that failed was never repeated.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Times an operator looked at a cluster
     RECONCILES = "reconciles";
     /// Writes that operators sent, renewals of the lease not counted

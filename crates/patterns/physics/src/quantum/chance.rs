@@ -1,7 +1,7 @@
 //! The random outcomes of measurements and attempts.
 
 use faultlab_core::actor::Choices;
-use faultlab_kit::real::{exponential, uniform};
+use faultlab_scenario::kit::real::{exponential, uniform};
 
 /// Whether something with this probability happens.
 pub(super) fn happens(probability: f64, rng: &mut impl Choices) -> bool {

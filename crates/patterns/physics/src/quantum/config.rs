@@ -2,8 +2,8 @@
 
 use super::{Bug, werner};
 use faultlab_core::engine::{NodeId, Share, Span};
-use faultlab_kit::{Real, percent};
 use faultlab_scenario::SettingProblem;
+use faultlab_scenario::kit::{Real, percent};
 
 /// How long light takes for a kilometre of fibre.
 const FLIGHT: Span = Span::from_micros(5);
@@ -19,7 +19,7 @@ pub enum Mode {
     Bb84,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a quantum scenario.
     #[derive(Hash)]
     #[non_exhaustive]

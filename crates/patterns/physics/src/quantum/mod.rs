@@ -32,7 +32,7 @@ use faultlab_scenario::{
 };
 use message::Msg;
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "quantum";
     ReusedMemory = "reused-memory", caught by "qubits-are-used-once" in "reused_memory":
         "A node applies a herald to whatever its memory holds now. Needs a late or repeated herald, which arrives after the memory was reused.";
@@ -57,7 +57,7 @@ faultlab_kit::planted_bugs! {
         "The key rate 1 - 2h(q) subtracts the entropy twice: once for the eavesdropper, and once for correction.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Pairs that both ends delivered
     PAIRS = "pairs";
     /// Delivered pairs below `min_fidelity`
@@ -212,7 +212,7 @@ impl Pattern for Quantum {
         run.need(&["pairs-are-fresh"], run.length >= config.cutoff, "`cutoff` is longer than the run");
         run.need(
             &["fidelity-is-reached"],
-            config.min_fidelity > faultlab_kit::percent(25),
+            config.min_fidelity > faultlab_scenario::kit::percent(25),
             "even pure noise has this `min_fidelity`",
         );
         run.need_healthy_period(&["memories-become-free"]);

@@ -4,7 +4,7 @@ use super::config::probability;
 use super::{Config, Mode};
 use faultlab_check::intern;
 use faultlab_core::engine::Span;
-use faultlab_kit::percent;
+use faultlab_scenario::kit::percent;
 use faultlab_scenario::{Hazard, Tradeoff};
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {

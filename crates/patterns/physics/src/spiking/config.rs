@@ -3,8 +3,8 @@
 use super::Bug;
 use super::message::Step;
 use faultlab_core::engine::Span;
-use faultlab_kit::Real;
 use faultlab_scenario::SettingProblem;
+use faultlab_scenario::kit::Real;
 
 /// The most cores of a machine. Each may send to all others.
 const MOST_CORES: usize = 256;
@@ -24,7 +24,7 @@ pub enum Synchronisation {
     Free,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a spiking scenario. The neurons have the parameters of Brunel's network.
     #[derive(Hash)]
     #[non_exhaustive]

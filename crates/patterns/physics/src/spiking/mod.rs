@@ -36,7 +36,7 @@ use faultlab_scenario::{
 use layout::Layout;
 use message::Msg;
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "spiking";
     BarrierOvertakes = "barrier-overtakes", caught by "spikes-equal-one-core" in "barrier_overtakes":
         "A core continues when its sources have finished an interval, without counting their spikes. Needs a packet that is overtaken or lost.";
@@ -55,7 +55,7 @@ faultlab_kit::planted_bugs! {
         "Adding an input is not idempotent. Every protocol that sends lost packets again must recognise those that had arrived.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Spikes that a router dropped because its queue was full
     DROPPED = "dropped_spikes";
     /// Spikes that a free-running core dropped because their step had passed

@@ -7,7 +7,7 @@ use super::{Config, Spiking};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::sim::{Setup, World};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 use faultlab_scenario::{NoSettings, Pattern};
 

@@ -7,9 +7,9 @@ use super::validator_set::Conduct;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::identity::{Identity, Signed};
 use faultlab_scenario::Observer;
 use faultlab_scenario::drawing::{Axis, Drawing, Ink, Panel, Point, Shape};
+use faultlab_scenario::kit::identity::{Identity, Signed};
 
 /// How many rounds and how many nodes fit.
 const COLUMNS: usize = 6;

@@ -4,7 +4,7 @@ use super::Config;
 use super::log::Log;
 use super::message::{Height, Statement, Step};
 use super::validator_set::ValidatorSet;
-use faultlab_kit::identity::{Identity, Signed};
+use faultlab_scenario::kit::identity::{Identity, Signed};
 use std::fmt;
 
 /// The two ways to cause a fork.

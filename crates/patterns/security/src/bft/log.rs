@@ -3,7 +3,7 @@
 use super::message::{Block, Height, Round, Slot, Statement, Step};
 use super::validator_set::ValidatorSet;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_kit::identity::Signed;
+use faultlab_scenario::kit::identity::Signed;
 
 /// Statements by slot, and within a slot by signer. Both statements of a validator that signs twice are kept.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

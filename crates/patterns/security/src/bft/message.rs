@@ -1,7 +1,7 @@
 //! What validators sign and send, and what they keep on their disks.
 
 use faultlab_core::actor::{Durable, Protocol};
-use faultlab_kit::identity::Signed;
+use faultlab_scenario::kit::identity::Signed;
 use std::fmt;
 use std::sync::Arc;
 

@@ -23,9 +23,9 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::identity::{Identity, Roster};
-use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::identity::{Identity, Roster};
+use faultlab_scenario::kit::remarked;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
     Class, Counter, Gauge, Headline, Measure, Narrator, NoSettings, Observer, Pattern, Premises, SettingProblem,
@@ -51,7 +51,7 @@ pub enum Standby {
     RemoteSigner,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a bft scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -86,7 +86,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "bft";
     SmallQuorum = "small-quorum", caught by "agreement" in "small_quorum":
         "A quorum is 2f + 1, although the total power is not 3f + 1. Two quorums then need not share a correct validator. Needs a size such as five or six, and a partition.";
@@ -108,7 +108,7 @@ faultlab_kit::planted_bugs! {
         "Tendermint's paper counts the voting power of senders, and its gossip delivers each vote many times.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Prevotes for nil: the proposal was missing, or a lock forbade it
     NIL_PREVOTES = "nil_prevotes";
     /// Blocks that a node committed from another node's certificate

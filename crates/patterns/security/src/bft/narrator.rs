@@ -9,8 +9,8 @@ use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::identity::Identity;
 use faultlab_scenario::drawing::Step;
+use faultlab_scenario::kit::identity::Identity;
 use faultlab_scenario::{Narrator, finished_exchange};
 
 /// What makes a block take long.

@@ -10,7 +10,7 @@ use super::validator_set::{Conduct, ValidatorSet};
 use faultlab_check::{Findings, Interest, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::identity::Identity;
+use faultlab_scenario::kit::identity::Identity;
 
 const GROWS: Property = Property::always(
     "the-chain-grows",

@@ -10,7 +10,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::identity::{Identity, Signed};
+use faultlab_scenario::kit::identity::{Identity, Signed};
 
 const AGREEMENT: Property = Property::always(
     "agreement",

@@ -3,7 +3,7 @@
 use super::message::{Change, Disk, Msg, Statement};
 use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::identity::Key;
+use faultlab_scenario::kit::identity::Key;
 
 /// Where a node gets its signatures.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -7,7 +7,7 @@ use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::network::LinkSettings;
 use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_core::sim::{Setup, World};
-use faultlab_kit::identity::Identity;
+use faultlab_scenario::kit::identity::Identity;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 pub(super) const MODELS: &[Model] = &[GOOD_HEIGHT, DEAD_PROPOSERS, TWINS];

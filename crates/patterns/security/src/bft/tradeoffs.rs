@@ -2,8 +2,8 @@
 
 use super::validator_set::{Conduct, ValidatorSet};
 use super::{Config, Standby};
-use faultlab_kit::identity::Identity;
 use faultlab_scenario::Tradeoff;
+use faultlab_scenario::kit::identity::Identity;
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let set = ValidatorSet::new(config);

@@ -9,7 +9,7 @@ use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_kit::identity::{Identity, Roster, Signed};
+use faultlab_scenario::kit::identity::{Identity, Roster, Signed};
 use std::sync::Arc;
 
 /// To how many validators one round of gossip goes.

@@ -2,7 +2,7 @@
 
 use super::message::{Height, Round, Statement};
 use super::{Bug, Config};
-use faultlab_kit::identity::{Identity, Signed};
+use faultlab_scenario::kit::identity::{Identity, Signed};
 use std::sync::Arc;
 
 /// How a validator behaves.

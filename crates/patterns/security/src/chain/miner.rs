@@ -6,7 +6,7 @@ use super::node::FullNode;
 use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::{Real, real};
+use faultlab_scenario::kit::{Real, real};
 use std::sync::Arc;
 
 /// A share of all hash power. Each hash is a new attempt, so the time to the next block is exponential and has no memory.

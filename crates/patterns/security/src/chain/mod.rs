@@ -22,8 +22,8 @@ use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Bytes, NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::remarked;
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::remarked;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
     Class, Counter, Gauge, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
@@ -48,7 +48,7 @@ pub enum Attack {
     Inflate,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a chain scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -91,7 +91,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a chain scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -100,7 +100,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "chain";
     LongestChain = "longest-chain", caught by "most-work-wins" in "longest_chain":
         "A node follows the chain with the most blocks, not with the most work. Needs branches with different difficulties.";
@@ -119,7 +119,7 @@ faultlab_kit::planted_bugs! {
         "Bitcoin forked in March 2013, because versions before 0.8 ran out of database locks on a large block (BIP 50).";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Payments for which the merchant has shipped
     ACCEPTED = "accepted";
     /// Accepted payments whose coins went back to the attacker
@@ -210,7 +210,7 @@ impl Pattern for Chain {
     }
 
     fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
-        faultlab_kit::vary(&mut load.payment_every, &[config.interval, config.interval.times(3)], class, rng);
+        faultlab_scenario::kit::vary(&mut load.payment_every, &[config.interval, config.interval.times(3)], class, rng);
     }
 
     fn tolerance(config: &Config) -> Tolerance {

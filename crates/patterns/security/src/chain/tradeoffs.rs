@@ -2,8 +2,8 @@
 
 use super::{Attack, Config};
 use faultlab_check::intern;
-use faultlab_kit::percent;
 use faultlab_scenario::Tradeoff;
+use faultlab_scenario::kit::percent;
 
 pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
     let spends_twice = config.attack == Some(Attack::DoubleSpend);

@@ -20,8 +20,8 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, World, workload};
-use faultlab_kit::percent;
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::percent;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
     Class, Counter, Headline, MAX_CLIENTS, Narrator, Observer, Pace, Pattern, Premises, SettingProblem, Tolerance,
@@ -48,7 +48,7 @@ pub enum Rotation {
     Staged,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a trust scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -86,7 +86,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a trust scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -95,7 +95,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "trust";
     OutlivesRoot = "outlives-root", caught by "permitted-calls-succeed" in "outlives_root":
         "The authority issues certificates that expire after its root. Their holders renew them too late, although the rotation was in time.";
@@ -108,7 +108,7 @@ faultlab_kit::planted_bugs! {
         "Users of APISIX (apisix issue 9525) and of ScyllaDB's Python driver (issue 1017 there) resumed TLS sessions after their certificates had expired.";
 }
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Certificates that the authority has issued
     ISSUED = "issued";
     /// Connections that were opened
@@ -249,7 +249,7 @@ impl Pattern for Trust {
     /// Certificates that last for a second need calls to match.
     fn vary_load(config: &Config, load: &mut Load, class: Class, rng: &mut Stream) {
         let think = |times| Pace::closed(SpanRange::new(config.retry, config.retry.times(times)));
-        faultlab_kit::vary(&mut load.pace, &[think(2), think(5)], class, rng);
+        faultlab_scenario::kit::vary(&mut load.pace, &[think(2), think(5)], class, rng);
     }
 
     /// Certificates carry dates, so clocks must agree.

@@ -2,7 +2,7 @@
 
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Span};
-use faultlab_kit::csv;
+use faultlab_scenario::kit::csv;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

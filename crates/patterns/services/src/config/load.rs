@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a graph of services.
     #[non_exhaustive]
     pub struct Load in "workload" {

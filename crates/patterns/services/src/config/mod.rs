@@ -94,7 +94,7 @@ impl Default for Config {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// A service.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

@@ -7,7 +7,7 @@ use faultlab_policy::scaling::{Change, Hpa, Rules};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// How instances are probed. The defaults are those of Kubernetes, unless `profile` names another product.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
@@ -38,7 +38,7 @@ impl Default for Probe {
 
 short_form! { Probe, every: Span, as in "\"10s\" or { every = \"10s\", restart = true }" }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// How the number of instances follows their load.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

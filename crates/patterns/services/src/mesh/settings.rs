@@ -55,7 +55,7 @@ impl MeshProfile {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// Proxies that make the calls of services, with the settings of `[config.calls]`.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]

@@ -12,10 +12,10 @@ use faultlab_core::engine::printable::{count, thousands};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_core::sim::{Attachment, World};
-use faultlab_kit::remarked;
 use faultlab_report::outcomes::Outcomes;
 use faultlab_report::words::short;
 use faultlab_scenario::Measure;
+use faultlab_scenario::kit::remarked;
 
 const ENDPOINTS: &str = "Endpoints";
 const QUEUES: &str = "Queues";

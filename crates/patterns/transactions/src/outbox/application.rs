@@ -7,7 +7,7 @@ use super::message::{Answer, Event, Events, Msg, Timer};
 use crate::business::{Business, Deal, DealId, Lines, Part};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client::{self, Policy, Requests};
+use faultlab_scenario::kit::client::{self, Policy, Requests};
 
 /// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

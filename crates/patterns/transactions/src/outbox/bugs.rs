@@ -3,7 +3,7 @@
 //! Every bug has a scenario in `scenarios/outbox/bugs/` in which the property named here catches it; without the bug the same
 //! scenario breaks nothing.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "outbox";
     MarkBeforePublished = "mark-before-published", caught by "no-event-is-lost" in "mark_before_published":
         "The relay marks an event when it sends it, not when the broker has stored it. A lost message is never sent again.";

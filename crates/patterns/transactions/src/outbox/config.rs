@@ -30,7 +30,7 @@ pub enum Consuming {
     Naive,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of an outbox scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -55,7 +55,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of an outbox scenario.
     pub struct Load in "workload" {
         /// How many applications there are.

@@ -5,7 +5,7 @@ use crate::business::{Deal, DealId, Lines};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 use std::sync::Arc;
 
 /// An event: money is on its way to another bank. Its number says whether it has been seen before.

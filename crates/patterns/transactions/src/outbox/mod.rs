@@ -40,7 +40,7 @@ pub use bugs::Bug;
 pub use config::{Config, Consuming, Load, Publishing};
 pub use pattern::Outbox;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// times an event was sent to the broker
     PUBLISHED = "published";
     /// of these, repetitions because the broker had not answered

@@ -16,7 +16,7 @@ pub enum Order {
     PerKey,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a queue scenario.
     #[derive(Hash)]
     #[non_exhaustive]
@@ -45,7 +45,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a queue scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {
@@ -62,7 +62,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "queue";
     AckBeforeWork = "ack-before-work", caught by "no-message-is-lost" in "ack_before_work":
         "A worker acknowledges a message when it arrives. The broker deletes it, so a failure or a crash of the worker loses it.";

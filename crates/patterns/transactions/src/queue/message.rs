@@ -3,7 +3,7 @@
 use faultlab_core::actor::{Context, Durable, Protocol};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_kit::client::{self, Reply, Rpc};
+use faultlab_scenario::kit::client::{self, Reply, Rpc};
 use serde::Deserialize;
 
 pub(super) const BROKER: NodeId = NodeId(0);

@@ -14,7 +14,7 @@ mod worker;
 pub use config::{Bug, Config, Load, Order};
 pub use pattern::Queue;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// Times that a worker processed a message with success, duplicates included
     PROCESSED = "processed";
     /// Deliveries of a message after its first

@@ -12,8 +12,8 @@ use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
-use faultlab_kit::client::{Client, Policy};
 use faultlab_scenario::drawing::Drawing;
+use faultlab_scenario::kit::client::{Client, Policy};
 use faultlab_scenario::{
     Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
     read_debug,

@@ -9,7 +9,7 @@ use super::slip::Slip;
 use crate::business::{Deal, DealId};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::client::{Event, Policy, Requests};
+use faultlab_scenario::kit::client::{Event, Policy, Requests};
 
 /// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,7 +3,7 @@
 //! Every bug has a scenario in `scenarios/saga/bugs/` in which the property named here catches it; without the bug the same
 //! scenario breaks nothing.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "saga";
     CallBeforeDurable = "call-before-durable", caught by "no-step-without-a-record" in "call_before_durable":
         "The orchestrator calls the first step before the saga is in its log. After a crash the step is neither continued nor compensated. Needs a slow disk and a crash of the orchestrator during a sync.";

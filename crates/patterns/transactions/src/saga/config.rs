@@ -48,7 +48,7 @@ pub enum Isolation {
     SemanticLock,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a saga scenario.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -94,7 +94,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a saga scenario.
     pub struct Load in "workload" {
         /// How many applications there are.

@@ -6,7 +6,7 @@ use crate::barrier::Phase;
 use crate::business::{Deal, DealId, Lines};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::trace::Outcome;
-use faultlab_kit::client;
+use faultlab_scenario::kit::client;
 
 /// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

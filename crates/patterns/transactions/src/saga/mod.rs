@@ -47,7 +47,7 @@ pub use bugs::Bug;
 pub use config::{Concurrency, Config, Coordination, Isolation, Load, Order};
 pub use pattern::Saga;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// sagas that were started
     SAGAS_STARTED = "sagas_started";
     /// sagas that completed all steps

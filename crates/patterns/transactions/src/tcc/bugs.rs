@@ -3,7 +3,7 @@
 //! Every bug has a scenario in `scenarios/tcc/bugs/` in which the property named here catches it; without the bug the same
 //! scenario breaks nothing.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "tcc";
     EmptyCancelRuns = "empty-cancel-runs", caught by "an-empty-cancel-changes-nothing" in "empty_cancel_runs":
         "A participant executes a cancel although no try has reached it, and releases an amount that was never reserved. Needs a lost or late try and a cancel that arrives.";

@@ -17,7 +17,7 @@ pub enum OnExpiry {
     Release,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a TCC scenario. Lengths of time are as in dtm's `dtmsvr/config/config.go` unless another source is named.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -52,7 +52,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a TCC scenario.
     pub struct Load in "workload" {
         /// How many applications there are.

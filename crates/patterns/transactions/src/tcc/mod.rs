@@ -40,7 +40,7 @@ pub use bugs::Bug;
 pub use config::{Config, Load, OnExpiry};
 pub use pattern::Tcc;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// decisions of the manager to confirm
     CONFIRMATIONS = "confirmations";
     /// decisions of the manager to cancel

@@ -3,7 +3,7 @@
 //! Every bug has a scenario in `scenarios/two_phase_commit/bugs/` in which the property named here catches it; without the
 //! bug the same scenario breaks nothing. A test (`zoo`) says so for all of them.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "two_phase_commit";
     DecisionNotLogged = "decision-not-logged", caught by "atomicity" in "decision_not_logged":
         "The coordinator sends its decision without logging it. After a crash it finds no record and presumes an abort. Needs a crash after some participants have received the commit and others have not.";

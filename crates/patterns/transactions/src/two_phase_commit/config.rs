@@ -28,7 +28,7 @@ pub enum Termination {
     Cooperative,
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[config]` of a two-phase commit.
     #[derive(Hash)]
     pub struct Config in "config" {
@@ -66,7 +66,7 @@ faultlab_kit::settings! {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a two-phase commit.
     pub struct Load in "workload" {
         /// How many clients there are.

@@ -59,7 +59,7 @@ pub use bugs::Bug;
 pub use config::{Config, Load, Phases, Termination};
 pub use pattern::TwoPhaseCommit;
 
-faultlab_kit::counters! {
+faultlab_scenario::counters! {
     /// transactions committed
     COMMITS = "commits";
     /// transactions aborted

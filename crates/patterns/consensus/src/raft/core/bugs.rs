@@ -3,7 +3,7 @@
 //! Every bug has a scenario in `scenarios/raft/bugs/` in which the property named here catches it; without the bug the
 //! same scenario breaks nothing. A test (`zoo`) says so for all of them.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "raft";
     ForgetVote = "forget-vote", caught by "election-safety" in "forget_vote":
         "The vote is kept only in memory, so a server may vote again in the same term after a restart. Needs a crash and a restart within one election.";

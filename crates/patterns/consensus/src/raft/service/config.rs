@@ -6,7 +6,7 @@ use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_scenario::SettingProblem;
 use serde::Serialize;
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
 /// Settings of a Raft cluster and its clients. The defaults are the paper's, with pre-votes and quorum checks on, unless
 /// `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, schemars::JsonSchema)]

@@ -1,6 +1,6 @@
 //! The bugs that can be planted, each at the place whose rule it breaks.
 
-faultlab_kit::planted_bugs! {
+faultlab_scenario::planted_bugs! {
     "log";
     TruncateToWatermark = "truncate-to-watermark", caught by "no-acknowledged-record-is-lost" in "truncate_to_watermark":
         "A follower truncates its log to its own high watermark, and does not compare leader epochs. That watermark is one fetch behind. Needs a follower that restarts and is elected before it has fetched again.";

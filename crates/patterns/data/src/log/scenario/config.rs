@@ -7,7 +7,7 @@ use faultlab_core::engine::{NodeId, Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// Settings of a replicated log. The defaults are safe and have short timeouts, unless `profile` names a product whose defaults apply.
     #[derive(Hash)]
     #[non_exhaustive]

@@ -8,7 +8,7 @@ use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::workload::Workload;
 use faultlab_scenario::{MAX_CLIENTS, Pace};
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
     /// `[workload]` of a log scenario.
     #[non_exhaustive]
     pub struct Load in "workload" {

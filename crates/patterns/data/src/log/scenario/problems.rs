@@ -29,7 +29,7 @@ fn counts(config: &Config) -> impl Iterator<Item = SettingProblem> {
         ("consumers", config.consumers, 0, 100),
     ];
     counts.into_iter().filter_map(|(name, value, least, most)| {
-        faultlab_kit::problem(["config", name], &value, &[], &[least], &[most])
+        faultlab_scenario::kit::problem(["config", name], &value, &[], &[least], &[most])
     })
 }
 
@@ -51,9 +51,9 @@ fn lengths(config: &Config) -> impl Iterator<Item = SettingProblem> {
         ("group_session_timeout", config.group_session_timeout, tick),
         ("rebalance_timeout", config.rebalance_timeout, tick),
     ];
-    lengths
-        .into_iter()
-        .filter_map(move |(name, value, least)| faultlab_kit::problem(["config", name], &value, &[], &[least], &[day]))
+    lengths.into_iter().filter_map(move |(name, value, least)| {
+        faultlab_scenario::kit::problem(["config", name], &value, &[], &[least], &[day])
+    })
 }
 
 /// Timeouts that end before what they wait for.

@@ -30,7 +30,7 @@ use detector::Detector;
 use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span};
-use faultlab_kit::client::numbers_after;
+use faultlab_scenario::kit::client::numbers_after;
 pub(super) use round::Round;
 use std::sync::Arc;
 

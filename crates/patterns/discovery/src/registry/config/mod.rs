@@ -89,7 +89,7 @@ impl Default for Checks {
     }
 }
 
-faultlab_kit::settings! {
+faultlab_scenario::settings! {
 /// Settings of a registry, its instances and its clients. The defaults are those of a registry in the manner of etcd, with
 /// the leases of go-zero's discovery, unless `profile` names a system whose defaults apply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]

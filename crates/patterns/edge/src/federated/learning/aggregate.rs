@@ -2,7 +2,7 @@
 
 use crate::federated::config::Rule;
 use crate::federated::{Bug, Config};
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Vector;
 
 /// Combines changes, each with its number of rows.
 pub(in crate::federated) fn aggregate(updates: &[(Vector, u32)], config: &Config) -> Vector {
@@ -29,7 +29,8 @@ fn mean(updates: &[(Vector, u32)], config: &Config) -> Vector {
 
 fn trimmed_mean(updates: &[(Vector, u32)], cut: usize) -> Vector {
     let of_weight = |weight: usize| {
-        let mut values: Vec<_> = updates.iter().map(|(change, _)| faultlab_kit::Real::new(change[weight])).collect();
+        let mut values: Vec<_> =
+            updates.iter().map(|(change, _)| faultlab_scenario::kit::Real::new(change[weight])).collect();
         values.sort_unstable();
         let middle = &values[cut..values.len() - cut];
         middle.iter().map(|value| value.get()).sum::<f64>() / middle.len() as f64

@@ -5,10 +5,10 @@ use crate::federated::config::Scale;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::printable::printable;
 use faultlab_core::engine::random::{Domain, Stream};
-use faultlab_kit::Real;
-use faultlab_kit::csv::{Csv, CsvError, is_amount, remembered};
-use faultlab_kit::real::normal;
 use faultlab_scenario::MAX_CLIENTS;
+use faultlab_scenario::kit::Real;
+use faultlab_scenario::kit::csv::{Csv, CsvError, is_amount, remembered};
+use faultlab_scenario::kit::real::normal;
 use std::sync::Arc;
 
 /// A column with more different values than these is no category.

@@ -11,7 +11,7 @@ pub(super) use softmax::Softmax;
 
 use super::Config;
 use faultlab_core::sim::Remark;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Vector;
 
 /// What is learned, and by whom. Clients are numbered from 0.
 pub(super) trait Task: Send + Sync {

@@ -4,7 +4,7 @@ use super::Data;
 use crate::federated::Load;
 use crate::federated::config::Split;
 use faultlab_core::engine::random::{Domain, Stream};
-use faultlab_kit::real::{normal, uniform};
+use faultlab_scenario::kit::real::{normal, uniform};
 
 /// The rows of each client.
 pub(super) fn deal(data: &Data, rows: &[usize], clients: usize, load: &Load) -> Vec<Vec<usize>> {

@@ -9,7 +9,7 @@ use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
-use faultlab_kit::Fixed;
+use faultlab_scenario::kit::Fixed;
 
 const AGGREGATE: Property = Property::always(
     "model-is-the-aggregate",
@@ -34,7 +34,7 @@ pub(in crate::federated) struct Aggregation {
     federation: Fixed<Federation>,
     checkpoints: Checkpoints,
     /// What clients have computed, as long as it is not too old.
-    computed: OrderedMap<(Job, NodeId), faultlab_kit::Vector>,
+    computed: OrderedMap<(Job, NodeId), faultlab_scenario::kit::Vector>,
     counted: OrderedSet<(Job, NodeId)>,
     /// Whether a model was made with liars, and with more of them than the rule can outvote.
     had_liars: bool,

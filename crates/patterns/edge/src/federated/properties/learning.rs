@@ -7,7 +7,7 @@ use crate::federated::message::{Msg, SERVER};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::Fixed;
+use faultlab_scenario::kit::Fixed;
 
 const STABLE: Property = Property::always(
     "model-does-not-diverge",

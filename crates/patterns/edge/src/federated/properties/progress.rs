@@ -9,7 +9,7 @@ use faultlab_core::actor::{Effect, Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::Fixed;
+use faultlab_scenario::kit::Fixed;
 
 const ROUNDS_END: Property = Property::always(
     "rounds-end-when-healthy",

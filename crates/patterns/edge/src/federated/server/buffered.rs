@@ -6,8 +6,8 @@ use crate::federated::message::{Change, Checkpoint, Job, Msg, Timer};
 use crate::federated::{Federation, LATE_UPDATES, STALENESS};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
-use faultlab_kit::Fixed;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Fixed;
+use faultlab_scenario::kit::Vector;
 use std::sync::Arc;
 
 /// A server that waits for no client.

@@ -11,7 +11,7 @@ use super::{Bug, DISCARDED_ROUNDS, Federation, MODELS, USED_UPDATES};
 use faultlab_core::actor::{Context, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Vector;
 
 /// The requests that have no answer yet, one for each client at most.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

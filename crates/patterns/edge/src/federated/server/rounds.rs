@@ -9,8 +9,8 @@ use crate::federated::{Bug, Federation, LATE_UPDATES};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_kit::Fixed;
-use faultlab_kit::Vector;
+use faultlab_scenario::kit::Fixed;
+use faultlab_scenario::kit::Vector;
 use std::sync::Arc;
 
 /// A server that trains in rounds.

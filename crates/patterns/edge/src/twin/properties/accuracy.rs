@@ -8,7 +8,7 @@ use crate::twin::site::Plant;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 
 const FOLLOWS: Property = Property::sometimes(
     "the-twin-follows-the-plant",

@@ -13,7 +13,7 @@ use crate::configuration::{STAGES, WITHDRAWN};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_kit::client::numbers_after;
+use faultlab_scenario::kit::client::numbers_after;
 
 /// What the first server remembers of a stage. After a restart it begins the stage again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -7,7 +7,7 @@ use crate::quantum::{ATTEMPTS, Config, FAILED_PURIFICATIONS, FAILED_SWAPS, LINK_
 use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 
 /// Later than the end of any run, in nanoseconds.
 const NEVER: u64 = 1 << 62;

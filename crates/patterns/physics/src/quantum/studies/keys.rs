@@ -4,7 +4,7 @@ use super::{share, world};
 use crate::quantum::message::Msg;
 use crate::quantum::{ABORTED, Config, Mode, PULSES, SIFTED};
 use faultlab_core::engine::{Share, Span};
-use faultlab_kit::Real;
+use faultlab_scenario::kit::Real;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 pub(super) const BB84: Model = Model::new("bb84", "What BB84 sifts, and what an eavesdropper costs", expected, trial)
