@@ -16,7 +16,6 @@ pub fn main() -> ExitCode {
 }
 
 /// The same for Faultlab's own program, whose `explain` also knows the files of the book's catalogue and their translations.
-#[doc(hidden)]
 pub fn main_with_book(book: fn() -> Texts, chinese: fn() -> Texts) -> ExitCode {
     run(None, book, chinese)
 }

@@ -50,5 +50,4 @@ pub use lesson::Lesson;
 pub use worlds::raft;
 
 // The reader's program knows this crate as `faultlab` too, since answers may name `faultlab::engine::Span`.
-#[doc(hidden)]
 pub use faultlab_core::{actor, engine, sim};

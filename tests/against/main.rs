@@ -1,6 +1,5 @@
 //! The tests that `faultlab new --against` writes, and those of the book. They take minutes without optimisation,
 //! so `cargo test` leaves them out. Run them with `cargo test --profile thorough --test against`.
-#![allow(missing_docs, reason = "the modules are tests")]
 
 mod catalogue;
 mod chapter;

@@ -13,19 +13,14 @@
 //! A request that is refused gets `{"error": {"message", "help", "mistakes"}}`. Results have the format of the command's `--json`: the
 //! command uses the hidden modules of this crate.
 
-#[doc(hidden)]
 pub mod cap;
-#[doc(hidden)]
 pub mod challenge;
 #[cfg(feature = "files")]
 pub mod files;
-#[doc(hidden)]
 pub mod json;
 mod refusal;
-#[doc(hidden)]
 pub mod results;
 mod simulator;
 
-#[doc(hidden)]
 pub use faultlab_ops::changes;
 pub use simulator::{Limits, Progress, Simulator};

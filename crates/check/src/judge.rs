@@ -66,7 +66,6 @@ struct Watch<P: Protocol> {
 struct Ledger(Vec<(Property, Option<PropertyStatus>)>);
 
 /// The properties of these monitors, in their order.
-#[doc(hidden)]
 pub fn properties_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Property> {
     let mut claims = Vec::new();
     for monitor in monitors {
@@ -76,7 +75,6 @@ pub fn properties_of<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Prope
 }
 
 /// The property that every run is judged by: no handler panics.
-#[doc(hidden)]
 pub const NO_PANIC: Property = Property {
     name: "no-panic",
     claim: "No handler panics",
@@ -103,7 +101,6 @@ impl<P: Protocol> Judge<P> {
     }
 
     /// The same for a loop that keeps one list, and so need not make and drop an empty one for each event.
-    #[doc(hidden)]
     #[inline(always)]
     pub fn step_into(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, String)>) {
         if self.awaited.covers(world) {
@@ -150,7 +147,6 @@ impl<P: Protocol> Judge<P> {
     }
 
     /// The same with what they have attached, and with the [`Reasons`](super::Reasons) for what is unknown.
-    #[doc(hidden)]
     pub fn conclude_with_attachments(mut self, world: &World<P>) -> (Vec<Judged>, Vec<Remark>, Vec<Attachment>) {
         let record = world.last_record();
         let complete = world.end() == Some(End::Finished);

@@ -14,7 +14,6 @@
 mod doubt;
 pub mod exhaustive;
 mod fork;
-#[doc(hidden)]
 pub mod former;
 mod interest;
 mod judge;
@@ -34,18 +33,14 @@ pub use faultlab_history::{
 pub use fork::{Fork, Output, Packet, Ruling};
 pub use interest::Interest;
 pub use judge::{Judge, Judged, PropertyStatus, Violation};
-#[doc(hidden)]
 pub use linearizable::NAME as LINEARIZABLE;
 pub use linearizable::{Calls, Linearizable, Words};
 pub use liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling, Task};
 pub use lookahead::Lookahead;
 pub use memory::Memory;
-#[doc(hidden)]
 pub use premise::NeedsAnswer;
 
-#[doc(hidden)]
 pub use judge::{NO_PANIC, properties_of};
-#[doc(hidden)]
 pub use liveness::{progress::PROGRESS, settling::SETTLING};
 
 use faultlab_core::actor::Protocol;
@@ -110,7 +105,6 @@ impl Property {
 }
 
 /// A text for a property that is known only from a file or a log. It lives for ever, but only once.
-#[doc(hidden)]
 pub fn intern(text: &str) -> &'static str {
     static TEXTS: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
@@ -162,12 +156,10 @@ enum Finding {
 
 /// Why properties are unknown, by their names.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct Reasons(pub Vec<(&'static str, String)>);
 
 /// Why a run has not put properties to the test, by their names.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct Untested(pub Vec<(&'static str, &'static str)>);
 
 /// What a monitor found out after one event.
@@ -201,13 +193,11 @@ impl Findings {
     }
 
     /// Adds numbers to the counts of the run, for higher layers that know their type.
-    #[doc(hidden)]
     pub fn attach(&mut self, numbers: Attachment) {
         self.attachments.push(numbers);
     }
 
     /// Adds a property to the [claims](Monitor::claims) of a monitor that learns of it only during the run.
-    #[doc(hidden)]
     pub fn declare(&mut self, property: Property) {
         self.found.push((property.name, Finding::Declared(property)));
     }

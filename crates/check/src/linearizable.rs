@@ -15,7 +15,6 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
 
-#[doc(hidden)]
 pub const NAME: &str = "linearizable";
 
 /// An operation in the words of a history.

@@ -7,7 +7,6 @@ use faultlab_core::sim::World;
 
 /// Reports another monitor's property as untested unless a client gets a certain answer. If that monitor remembered the answer itself,
 /// the model checker would have more states.
-#[doc(hidden)]
 pub struct NeedsAnswer<P: Protocol> {
     property: &'static str,
     lack: &'static str,

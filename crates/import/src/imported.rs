@@ -69,7 +69,6 @@ impl Imported {
     }
 
     /// How the rules of a mesh have a service called, as lines of TOML.
-    #[doc(hidden)]
     pub fn policy_of(&self, service: &str) -> Vec<String> {
         self.graph.services.iter().filter(|own| own.name == service).flat_map(|own| own.called.written()).collect()
     }

@@ -18,7 +18,6 @@
 //! `check` can also be ended by the callback, and then return what they have found. Results do not depend on the number of threads.
 
 pub mod capacity;
-#[doc(hidden)]
 pub mod changes;
 pub mod check;
 mod control;
@@ -43,7 +42,6 @@ pub use impact::impact;
 #[cfg(feature = "import")]
 pub use import::import;
 pub use judge::judge;
-#[doc(hidden)]
 pub use load::load_table;
 pub use load::{Loaded, Source, load};
 pub use run::run;

@@ -199,7 +199,6 @@ fn read_changed(patterns: &Catalogue, source: &Source, limits: &Limits) -> Resul
 }
 
 /// Reads the table that these changes have made of a file, and returns its text too.
-#[doc(hidden)]
 pub fn load_table(
     patterns: &Catalogue,
     name: &str,

@@ -29,7 +29,6 @@ pub fn run(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<
 }
 
 /// Lets a function run the plan, within the limits.
-#[doc(hidden)]
 pub fn with(loaded: &Loaded, control: &mut Control, run: &dyn Fn(&dyn AnyScenario) -> RunReport) -> Result<RunReport> {
     control.perform_on(loaded, |loaded, control| {
         control.step(0, Some(1))?;

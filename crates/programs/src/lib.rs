@@ -29,12 +29,9 @@ mod workload;
 
 pub use consent::{Gate, require_consent};
 pub use faultlab_ptrace::init;
-#[doc(hidden)]
 pub use node::{Cause, Stop};
 pub use scenario::Process;
-#[doc(hidden)]
 pub use scenario::{Scenario, commands};
-#[doc(hidden)]
 pub use workload::Kind;
 
 use faultlab_check::Monitor;

@@ -21,15 +21,11 @@ pub mod failure;
 #[path = "tests/fixture.rs"]
 mod fixture;
 pub mod graph;
-#[doc(hidden)]
 pub mod groups;
 pub mod jsonl;
-#[doc(hidden)]
 pub mod lines;
-#[doc(hidden)]
 pub mod outcomes;
 pub mod states;
 pub mod texts;
 pub mod timeline;
-#[doc(hidden)]
 pub mod words;

@@ -49,7 +49,6 @@ pub struct Interval {
 
 impl Interval {
     /// Of `count` slices of this `length` from the start of a run, those that have a part of it.
-    #[doc(hidden)]
     pub fn slices(&self, length: Span, count: usize) -> Range<usize> {
         let end = count.min(self.to.as_nanos().div_ceil(length.as_nanos()) as usize);
         end.min((self.from.as_nanos() / length.as_nanos()) as usize)..end

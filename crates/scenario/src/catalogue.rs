@@ -28,7 +28,6 @@ use faultlab_report::timeline::Interval;
 use std::any::Any;
 
 /// Methods without arguments that another value answers.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! forward {
     (|$this:pat_param| $to:expr; $($method:ident: $result:ty),*) => {
@@ -56,7 +55,6 @@ pub trait AnyPattern: Sync {
     /// The properties that its runs are judged by under default settings.
     fn claims(&self) -> Vec<Property>;
     /// The same under some of the settings that sweeps draw, with repetitions.
-    #[doc(hidden)]
     fn drawn_claims(&self) -> Vec<Property> {
         Vec::new()
     }
@@ -105,12 +103,10 @@ pub trait AnyPattern: Sync {
     /// Reads a scenario of this pattern; `name` is the file's, for messages.
     fn load(&self, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError>;
     /// Whether two violations of a property, by their texts, are of one kind. Shrinking keeps the kind.
-    #[doc(hidden)]
     fn is_same_failure(&self, _property: &str, _one: &str, _other: &str) -> bool {
         true
     }
     /// What lets a shrinker do with few runs, if each of them starts programs.
-    #[doc(hidden)]
     fn dear_runs(&self) -> Option<&dyn DearRuns> {
         None
     }
@@ -161,7 +157,6 @@ pub trait AnyScenario: Send + Sync {
     /// The names of its nodes, and whether each is a client.
     fn nodes(&self) -> Vec<(String, bool)>;
     /// Its nodes, in the zones and on the machines where the pattern has put them.
-    #[doc(hidden)]
     fn placement(&self) -> Vec<NodeInfo> {
         Vec::new()
     }
@@ -178,27 +173,22 @@ pub trait AnyScenario: Send + Sync {
     }
     /// Runs it for charts over time. The report has the history, and the gauges if they are asked for. Its trace need only have faults,
     /// crashes, roles, notes and operations, and its failures need not be explained.
-    #[doc(hidden)]
     fn run_outline(&self, _gauges: bool) -> RunReport {
         self.run(&RunOptions { seed: None, trace: true })
     }
     /// Checks the causes in the call graph of one of its runs, by runs without some of its faults, and names the settings that are to
     /// blame.
-    #[doc(hidden)]
     fn check_causes(&self, _report: &mut RunReport) {}
     /// Runs it under a seed and without a trace. The run need not go beyond the cutoff.
-    #[doc(hidden)]
     fn run_until(&self, seed: u64, _cutoff: Cutoff) -> RunReport {
         self.run(&RunOptions { seed: Some(seed), trace: false })
     }
     /// The same scenario with another timetable, made without text. `None` if that is not valid, or if this kind of scenario can only be
     /// read from text.
-    #[doc(hidden)]
     fn with_timetable(&self, _timetable: Timetable) -> Option<Box<dyn AnyScenario>> {
         None
     }
     /// The pattern that reads the candidates when it is shrunk, if that is stricter than its own.
-    #[doc(hidden)]
     fn shrinking_pattern(&self) -> Option<Box<dyn AnyPattern + '_>> {
         None
     }
@@ -227,7 +217,6 @@ pub trait AnyScenario: Send + Sync {
         self.card_with(failure, Vec::new(), replay)
     }
     /// The same with more facts, each with its label.
-    #[doc(hidden)]
     fn card_with(&self, failure: &Failure, mut facts: Vec<(&'static str, String)>, replay: &str) -> String {
         let weak = self.blamed_settings(failure.property).into_iter();
         facts.extend(weak.map(|weak| ("Setting", weak.sentences("this property"))));
@@ -239,12 +228,10 @@ pub trait AnyScenario: Send + Sync {
     fn document(&self) -> Document;
     /// At least its `[config]`, `[workload]`, `[network]`, `[disk]` and clocks, to compare with those of a plan. Writing the faults of a
     /// plan would take a tenth as long as its run.
-    #[doc(hidden)]
     fn settings_document(&self) -> Document {
         self.document()
     }
     /// Its `[story]` in a run with a trace. The captions are about the scenario's own seed, so other runs have none.
-    #[doc(hidden)]
     fn story_in(&self, _report: &RunReport) -> Option<Story> {
         None
     }
@@ -265,7 +252,6 @@ pub trait AnyScenario: Send + Sync {
         None
     }
     /// If its seeds are the numbers of plans that have faults in every class: how many of them a sweep must run at least.
-    #[doc(hidden)]
     fn numbered_plans(&self) -> Option<u64> {
         None
     }
@@ -300,7 +286,6 @@ impl Group {
 }
 
 /// The timetable of a pattern whose runs cost a thousand times as much as those of a model.
-#[doc(hidden)]
 pub trait DearRuns {
     /// For a property that is judged at the end: when its violation had become certain, if that is known.
     fn witnessed(&self, report: &RunReport, property: &str) -> Option<Time>;

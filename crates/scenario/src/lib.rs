@@ -30,37 +30,29 @@ mod schema;
 mod tables;
 mod validate;
 
-#[doc(hidden)]
 pub use catalogue::DearRuns;
 pub use catalogue::{AnyPattern, AnyScenario, Catalogue, Group};
 #[doc(inline)]
 pub use faultlab_report::drawing;
-#[doc(hidden)]
 pub use faultlab_report::words;
 pub use faults::info::{
     FaultInfo, FaultSetting, faults, nemesis as nemesis_info, order as order_info, timetable, whom,
 };
 pub use faults::nemesis::{Kind as NemesisKind, NemesisTable, PhaseTable, Spread};
 pub use faults::table::FaultTable;
-#[doc(hidden)]
 pub use faults::times::MOST_FAULTS;
-#[doc(hidden)]
 pub use file::OperationTable;
-#[doc(hidden)]
 pub use file::own::FOUND_BY_TEST;
-#[doc(hidden)]
 pub use file::timetable::Timetable;
 pub use file::write::Document;
 pub use file::{LimitsTable, Scenario};
 pub use load::load;
-#[doc(hidden)]
 pub use load::locate;
 pub use pattern::added::Added;
 pub use pattern::class::Class;
 pub use pattern::gauge::{Gauge, GaugeReport};
 pub use pattern::headline::{Headline, Reading};
 pub use pattern::narrator::Narrator;
-#[doc(hidden)]
 pub use pattern::narrator::{finished_exchange, has_drifted, has_wrong_clock};
 pub use pattern::notation::read_debug;
 pub use pattern::observer::Observer;
@@ -75,32 +67,21 @@ pub use pattern::system::{System, SystemPattern};
 pub use pattern::tradeoff::{Harmless, Hazard, Tradeoff};
 pub use pattern::{Bug, Counter, Pattern, Tolerance, study};
 pub use plans::order::Orders;
-#[doc(hidden)]
 pub use reading::diagnostic::help_for;
-#[doc(hidden)]
 pub use reading::diagnostic::{MOST_PROBLEMS, nearest};
 pub use reading::diagnostic::{Problem, ScenarioError};
-#[doc(hidden)]
 pub use reading::encoding::{MOST_BYTES, decode, read_text, text_of};
-#[doc(hidden)]
 pub use reading::excerpt::Excerpt;
-#[doc(hidden)]
 pub use reading::reader::made;
-#[doc(hidden)]
 pub use reading::sandbox;
-#[doc(hidden)]
 pub use reading::syntax::MOST_LEVELS;
-#[doc(hidden)]
 pub use reading::variants::apply_changes;
 pub use running::checking::{CheckError, CheckReport, CheckStage, Counterexample};
-#[doc(hidden)]
 pub use running::cutoff::{Awaited, Cutoff};
-#[doc(hidden)]
 pub use running::effects::EVERY_FAULT;
 pub use running::effects::{DrawnFault, FaultReport};
 pub use running::hangs::NO_HANG;
 pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
-#[doc(hidden)]
 pub use running::story::{Misfit, Story};
 pub use running::summary::{MachineSummary, Summary};
 pub use running::troubles;

@@ -61,19 +61,16 @@ pub trait ToJson {
     fn to_json(&self) -> Value;
 
     /// Takes the value into a digest. Values with equal digests have equal JSON, which takes far longer to write.
-    #[doc(hidden)]
     fn digest(&self, digest: &mut Digest) {
         self.to_json().hash(digest);
     }
 
     /// For a list: the digest of each item.
-    #[doc(hidden)]
     fn item_digests(&self) -> Vec<u128> {
         Vec::new()
     }
 
     /// For a list: its items from this one on.
-    #[doc(hidden)]
     fn items_from(&self, _first: usize) -> Value {
         Value::Null
     }
@@ -96,7 +93,6 @@ pub trait FromJson: ToJson + Sized {
     fn from_json(value: &Value) -> Result<Self, Mismatch>;
 
     /// Becomes a value. For a list that may be its difference from this one.
-    #[doc(hidden)]
     fn assign(&mut self, value: &Value) -> Result<(), Mismatch> {
         Self::from_json(value).map(|read| *self = read)
     }

@@ -3,7 +3,6 @@
 pub mod capacity;
 pub mod impact;
 pub mod judge;
-#[doc(hidden)]
 pub mod limit;
 pub mod run;
 pub mod shrink;

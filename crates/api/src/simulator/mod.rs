@@ -38,7 +38,6 @@ impl Default for Limits {
 
 impl Limits {
     /// The same for an operation. It starts no thread and no program.
-    #[doc(hidden)]
     pub fn of_operations(&self) -> faultlab_ops::Limits {
         let mut limits = faultlab_ops::Limits::default();
         limits.threads = 1;

@@ -3,15 +3,12 @@
 use faultlab_core::engine::NodeId;
 
 /// A set of nodes is one word.
-#[doc(hidden)]
 pub const MOST_NODES: usize = 32;
 
 /// So many timers can have a bound of their own.
-#[doc(hidden)]
 pub const MOST_NAMED: usize = BUDGETS - NAMED;
 
 /// Every permutation of servers that are alike is tried, and 7 have 5,040.
-#[doc(hidden)]
 pub const MOST_ALIKE: usize = 7;
 
 /// The places of what a state counts.
@@ -24,50 +21,31 @@ pub(super) const NAMED: usize = 5;
 pub(super) const BUDGETS: usize = 16;
 
 /// The bounds of a search. `None` is any number.
-#[doc(hidden)]
 pub struct Bounds {
-    #[doc(hidden)]
     pub names: Vec<String>,
-    #[doc(hidden)]
     pub is_client: Vec<bool>,
-    #[doc(hidden)]
     pub crashes: u8,
-    #[doc(hidden)]
     pub may_crash: Vec<bool>,
     /// Losses that are steps of their own. Elsewhere a lost message is one that has not arrived yet.
-    #[doc(hidden)]
     pub losses: u8,
-    #[doc(hidden)]
     pub duplicates: Option<u8>,
     /// For all timers that are not named.
-    #[doc(hidden)]
     pub timers: Option<u8>,
-    #[doc(hidden)]
     pub named_timers: Vec<(String, Option<u8>)>,
     /// Messages in flight on one link.
-    #[doc(hidden)]
     pub messages: Option<u8>,
     /// Whether messages stay in flight when a timer fires.
-    #[doc(hidden)]
     pub late_messages: bool,
     /// For each receiver the set of senders whose messages keep their order.
-    #[doc(hidden)]
     pub fifo: Vec<u32>,
     /// How many values of one choice are tried.
-    #[doc(hidden)]
     pub choices: u64,
-    #[doc(hidden)]
     pub clocks_run: bool,
-    #[doc(hidden)]
     pub syncs_at_once: bool,
-    #[doc(hidden)]
     pub asks_at_once: bool,
-    #[doc(hidden)]
     pub alike: Vec<NodeId>,
-    #[doc(hidden)]
     pub liveness: bool,
     /// The properties that do not count.
-    #[doc(hidden)]
     pub ignored: Vec<String>,
 }
 

@@ -24,25 +24,20 @@
 //!
 //! A scenario starts a search with `AnyScenario::check`, and a test with `Test::exhaustive`.
 
-#[doc(hidden)]
 pub mod bounds;
 mod cycles;
 mod moves;
 mod observer;
 mod outcome;
-#[doc(hidden)]
 pub mod replay;
 mod round;
-#[doc(hidden)]
 pub mod search;
 mod state;
-#[doc(hidden)]
 pub mod subject;
 mod successors;
 mod symmetry;
 mod tables;
 mod transitions;
-#[doc(hidden)]
 pub mod witness;
 
 pub use outcome::{Coverage, Ending, Explored, Options, Progress, Strategy};

@@ -6,14 +6,12 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::sim::World;
 
-#[doc(hidden)]
 pub const FOLLOWED: Property = Property::always(
     "every-step-is-possible",
     "Every step of the schedule can be taken",
     "A schedule fits the settings and the code that it was found with. After a change, check again.",
 );
 
-#[doc(hidden)]
 pub const LIVE: Property = Property::at_end(
     "no-node-waits-for-ever",
     "No node waits for ever in a run in which every message arrives and every timer fires",
@@ -34,7 +32,6 @@ pub(super) fn waiting<P: Protocol>(world: &World<P>, unsettled: Unsettled<P>) ->
 }
 
 /// Watches a world that follows a schedule.
-#[doc(hidden)]
 pub struct Replay<P: Protocol> {
     repeats_after: Option<usize>,
     unsettled: Unsettled<P>,
@@ -71,7 +68,6 @@ impl Cycle {
 }
 
 impl<P: Protocol> Replay<P> {
-    #[doc(hidden)]
     pub fn new(repeats_after: Option<usize>, unsettled: Unsettled<P>) -> Self {
         Self { repeats_after, unsettled, cycle: None }
     }

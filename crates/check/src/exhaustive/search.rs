@@ -29,7 +29,6 @@ const VALUE_BYTES: usize = 1_500;
 const TRANSITION_BYTES: usize = 400;
 
 /// Why a search has no result.
-#[doc(hidden)]
 pub enum Refusal {
     /// This node, or else a property, treats servers differently that were said to be alike.
     NotAlike(Option<String>),
@@ -38,7 +37,6 @@ pub enum Refusal {
 }
 
 /// Searches the states of the worlds that `subject` makes, as long as `watch` agrees.
-#[doc(hidden)]
 pub fn search<'a>(
     subject: &dyn Fn() -> Box<dyn Subject + 'a>,
     bounds: &'a Bounds,

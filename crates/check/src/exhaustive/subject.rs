@@ -19,7 +19,6 @@ pub(crate) type Value = Box<dyn Any + Send>;
 
 /// Monitors by their [`Memory`](crate::Memory).
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Group {
     Stateless,
     Remembering,
@@ -29,7 +28,6 @@ pub enum Group {
 }
 
 /// A message that an event sent.
-#[doc(hidden)]
 pub struct Sent {
     pub(super) to: NodeId,
     pub(super) fingerprint: u128,
@@ -38,14 +36,12 @@ pub struct Sent {
 
 /// One end of an operation, as a number that tells it from others.
 #[derive(Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Mark {
     Invoke(u64),
     Return(u64),
 }
 
 /// What is checked. The methods of a [`World`] with the same names say more.
-#[doc(hidden)]
 pub trait Subject: Send {
     fn steered_operations(&self) -> Vec<String>;
     fn set_operations(&mut self, begun: u64);
@@ -81,17 +77,12 @@ type Monitors<P> = Vec<Box<dyn Monitor<P>>>;
 type ReadGauge<P> = fn(&World<P>, NodeId) -> Option<u64>;
 
 /// The [`Subject`] of one protocol.
-#[doc(hidden)]
 pub struct Typed<'a, P: Protocol> {
     /// A world that is steered.
-    #[doc(hidden)]
     pub world: World<P>,
-    #[doc(hidden)]
     pub monitors: Box<dyn Fn() -> Monitors<P> + Send + 'a>,
     /// Gauges, each with its highest value.
-    #[doc(hidden)]
     pub ceilings: Vec<(ReadGauge<P>, u64)>,
-    #[doc(hidden)]
     pub unsettled: Unsettled<P>,
 }
 

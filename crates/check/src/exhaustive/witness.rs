@@ -7,18 +7,13 @@ use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::schedule::{Cue, Label, Labels, Schedule, Scheduled};
 
 /// A run that breaks a property.
-#[doc(hidden)]
 pub struct Witness {
-    #[doc(hidden)]
     pub property: &'static str,
     /// Each step after the start of the nodes, in words.
-    #[doc(hidden)]
     pub steps: Vec<String>,
     /// The steps after so many repeat for ever.
-    #[doc(hidden)]
     pub repeats_after: Option<usize>,
     /// With the moments of the search, at which only timers take time.
-    #[doc(hidden)]
     pub schedule: Schedule,
     /// For each event the length of its timer, if the clocks were stopped.
     waits: Vec<Span>,
@@ -65,7 +60,6 @@ impl Witness {
     }
 
     /// The schedule with a gap between any two events, and with time for every timer.
-    #[doc(hidden)]
     pub fn spread(&self, gap: Span) -> Schedule {
         let (mut schedule, mut delay) = (self.schedule.clone(), Span::ZERO);
         for (step, wait) in schedule.steps.iter_mut().zip(&self.waits) {

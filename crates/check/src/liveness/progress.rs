@@ -14,7 +14,6 @@ use faultlab_core::sim::World;
 const NAME: &str = "progress-after-faults";
 
 /// The property, for catalogues.
-#[doc(hidden)]
 pub const PROGRESS: Property = Property {
     name: NAME,
     claim: "At least one operation succeeds within a bound once no fault begins or ends any more",

@@ -12,7 +12,6 @@ use faultlab_core::sim::World;
 const NAME: &str = "core-settles";
 
 /// The property, for catalogues.
-#[doc(hidden)]
 pub const SETTLING: Property = Property {
     name: NAME,
     claim: "Once a core of servers is healed and all else stays as it is, the core converges within a bound",

@@ -52,7 +52,6 @@
 mod condition;
 mod context;
 mod counter;
-#[doc(hidden)]
 pub mod debug_text;
 mod embed;
 mod exchange;
@@ -72,7 +71,6 @@ pub use exchange::Exchange;
 pub use journal::Journal;
 pub use line::Line;
 pub use node::{Actor, Node, State};
-#[doc(hidden)]
 pub use process::FaultNews;
 pub use process::{Cue, ProcessFault};
 pub use protocol::{Data, Durable, Effect, Input, OpId, Protocol, Undelivered};

@@ -42,7 +42,6 @@ pub trait Actor<P: Protocol>: State<P> {
 
     /// Tells the fresh memory of a node that its next start follows a crash. Whoever restarts a program knows that, even if the disk
     /// was lost.
-    #[doc(hidden)]
     fn note_crash(&mut self) {}
 
     /// A fault has changed the condition of the machine. Only protocols with [`FAILS_REQUESTS`](Protocol::FAILS_REQUESTS) are told. What
@@ -52,7 +51,6 @@ pub trait Actor<P: Protocol>: State<P> {
     }
 
     /// Whether the node's program did this while it handled its last input.
-    #[doc(hidden)]
     fn has_given(&self, cue: &super::Cue) -> bool {
         let _ = cue;
         false
@@ -60,7 +58,6 @@ pub trait Actor<P: Protocol>: State<P> {
 
     /// Whether the actor keeps real files, and decides by [its condition](Self::on_condition) what a failing disk or a crash does to
     /// them. The world then only times its syncs.
-    #[doc(hidden)]
     fn keeps_files(&self) -> bool {
         false
     }

@@ -58,7 +58,6 @@ impl ProcessFault {
 
 /// What a node is told of such a fault. The `index` in the plan tells it from others of its kind.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[doc(hidden)]
 pub enum FaultNews {
     /// If it `lasts`, the node is told of its end too, unless its power fails before.
     Begins {

@@ -69,7 +69,6 @@ pub trait Protocol: Data {
 
     /// Whether this message waits until the earlier writes of its sender are durable. A real program waits for its own syncs, so its
     /// messages do not. Nor do those that a model sends as if from another thread.
-    #[doc(hidden)]
     #[inline]
     fn waits_for_sync(&self, sender: &super::Node<Self>) -> bool {
         let _ = sender;
@@ -91,14 +90,12 @@ pub trait Protocol: Data {
 
     /// Whether this message, which is [retransmitted](Self::retransmitted_for), shares one connection with others of its sender to `to`.
     /// After a partition they all wait for the same retransmission.
-    #[doc(hidden)]
     fn shares_connection(&self, sender: &super::Node<Self>, to: NodeId) -> bool {
         let _ = (sender, to);
         false
     }
 
     /// How many [shared connections](Self::shares_connection) to `to` the sender has closed. A new one does not wait for the old.
-    #[doc(hidden)]
     fn closed_connections(sender: &super::Node<Self>, to: NodeId) -> u32 {
         let _ = (sender, to);
         0
@@ -110,11 +107,9 @@ pub trait Protocol: Data {
 
     /// Whether its nodes run real programs. Faults of processes, and those that wait for a [`Cue`](super::Cue), are refused where they
     /// do not.
-    #[doc(hidden)]
     const RUNS_PROGRAMS: bool = false;
 
     /// The message by which such a node learns of a fault of its process. It does not cross the network.
-    #[doc(hidden)]
     fn of_fault(node: NodeId, news: super::FaultNews) -> Option<Self> {
         let _ = (node, news);
         None

@@ -29,7 +29,6 @@ impl Cancellation {
     }
 
     /// The token of the work that this thread does. Outside of a scope it is one that nobody cancels.
-    #[doc(hidden)]
     pub fn current() -> Self {
         CURRENT.with_borrow(Self::clone)
     }

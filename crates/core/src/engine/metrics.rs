@@ -56,7 +56,6 @@ impl Histogram {
     }
 
     /// Counts all that another has counted.
-    #[doc(hidden)]
     pub fn add(&mut self, other: &Self) {
         if other.count == 0 {
             return;

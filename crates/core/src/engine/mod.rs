@@ -4,7 +4,6 @@
 //! number, it never fails, and it never asks the machine for anything: the same calls give the same answers on every
 //! machine. The layers above give it meaning.
 
-#[doc(hidden)]
 pub mod cancel;
 pub mod clock;
 pub mod digest;
@@ -13,7 +12,6 @@ pub mod distribution;
 pub mod factor;
 pub mod metrics;
 pub mod network;
-#[doc(hidden)]
 pub mod ordered;
 pub mod printable;
 pub mod queue;
@@ -54,7 +52,6 @@ impl fmt::Display for NodeId {
 }
 
 /// Lets `{:?}` print what `{}` does. Traces show messages as `Debug` does, and people read them.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! debug_as_display {
     ($($type:ty),*) => {

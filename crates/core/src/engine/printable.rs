@@ -22,13 +22,11 @@ pub fn printable(text: &str) -> Cow<'_, str> {
 }
 
 /// The last place up to `at` that does not lie within a letter. The standard library has this from Rust 1.91 on.
-#[doc(hidden)]
 pub fn floor_boundary(text: &str, at: usize) -> usize {
     (0..=at.min(text.len())).rev().find(|place| text.is_char_boundary(*place)).unwrap_or(0)
 }
 
 /// The first place from `at` on that does not lie within a letter.
-#[doc(hidden)]
 pub fn ceil_boundary(text: &str, at: usize) -> usize {
     (at..text.len()).find(|place| text.is_char_boundary(*place)).unwrap_or(text.len())
 }
@@ -43,7 +41,6 @@ fn is_obeyed(letter: char) -> bool {
 }
 
 /// A number with commas: 12,345.
-#[doc(hidden)]
 pub fn thousands(number: u64) -> String {
     let digits = number.to_string();
     let mut out = String::new();
@@ -57,7 +54,6 @@ pub fn thousands(number: u64) -> String {
 }
 
 /// A count of things: `1 event`, `2,049 events`.
-#[doc(hidden)]
 pub fn count(number: u64, thing: &str) -> String {
     let ending = if number == 1 { "" } else { "s" };
     format!("{} {thing}{ending}", thousands(number))

@@ -14,7 +14,6 @@ const WINDOW: Span = Span::from_millis(500);
 
 /// An upper limit for the availability. A pattern attaches it if its operations can succeed while its service is down.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct MaxUptime(pub(super) Share);
 
 impl MaxUptime {

@@ -40,19 +40,15 @@ mod host;
 mod links;
 mod machine;
 pub mod moment;
-#[doc(hidden)]
 pub mod names;
 pub mod node_fault;
 mod operations;
 mod pace;
 mod remark;
-#[doc(hidden)]
 pub mod schedule;
 pub mod script;
-#[doc(hidden)]
 pub mod some_of;
 mod stats;
-#[doc(hidden)]
 pub mod steered;
 mod targets;
 mod timers;
@@ -60,14 +56,11 @@ mod timetable;
 pub mod workload;
 mod world;
 
-#[doc(hidden)]
 pub use availability::MaxUptime;
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
-#[doc(hidden)]
 pub use stats::Attachment;
 pub use stats::{KindCounts, Stats};
 pub use timetable::FaultEffect;
-#[doc(hidden)]
 pub use world::panic_text;
 pub use world::{End, Injected, Panic, Settled, Step, World};

@@ -7,7 +7,6 @@ use crate::engine::ordered::{OrderedMap, OrderedSet};
 use wildmatch::WildMatch;
 
 /// A name without its number: `shop` for `shop-12`, `n` for `n3`. `None` if it has no number, or is nothing else.
-#[doc(hidden)]
 pub fn family(name: &str) -> Option<&str> {
     let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
     let family = stem.strip_suffix('-').unwrap_or(stem);
@@ -20,7 +19,6 @@ pub(super) fn may_mean(written: &str, name: &str) -> bool {
 }
 
 /// For each of all nodes whether one of these names or globs means it.
-#[doc(hidden)]
 pub fn meant<'a>(written: &[String], nodes: impl Iterator<Item = &'a str> + Clone) -> Vec<bool> {
     let mut meant = vec![false; nodes.clone().count()];
     for written in written {
@@ -39,7 +37,6 @@ fn service(name: &str) -> Option<&str> {
 }
 
 /// The names that help a reader who has written an unknown one. The instances of a service are told once, without their numbers.
-#[doc(hidden)]
 pub fn short<'a>(nodes: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let mut seen = OrderedSet::new();
     nodes.map(|name| service(name).unwrap_or(name)).filter(|name| seen.insert(*name)).collect()

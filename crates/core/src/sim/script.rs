@@ -32,7 +32,6 @@ use std::collections::VecDeque;
 use std::fmt::Write as _;
 
 /// The first words of lines that do something.
-#[doc(hidden)]
 pub const VERBS: [&str; 16] = [
     "start",
     "timeout",
@@ -147,7 +146,6 @@ impl<P: Protocol, S: Stage<P>> Script<P, S> {
     }
 
     /// The same, but a mistake comes with the index of its line.
-    #[doc(hidden)]
     pub fn answers(mut self, script: &str) -> Result<String, (usize, String)> {
         for (index, line) in script.lines().enumerate() {
             let line = line.trim_end();

@@ -8,22 +8,17 @@ use std::fmt;
 
 /// Some of the servers in a role, in a region, or both.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct SomeOf {
     /// How many, drawn at random; `None` if the text names no number.
-    #[doc(hidden)]
     pub count: Option<u32>,
     /// The role; `None` for any.
-    #[doc(hidden)]
     pub role: Option<String>,
     /// The region; `None` for any.
-    #[doc(hidden)]
     pub region: Option<String>,
 }
 
 impl SomeOf {
     /// Reads the text of a selector.
-    #[doc(hidden)]
     pub fn read(text: &str) -> Self {
         let number = text.split_once(' ').and_then(|(number, rest)| Some((number.parse().ok()?, rest)));
         let (count, rest) = number.map_or((None, text), |(count, rest)| (Some(count), rest));

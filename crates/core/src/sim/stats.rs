@@ -93,7 +93,6 @@ pub struct Stats {
 
 /// Numbers of a type that only higher layers know, such as a call graph.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Attachment(Arc<dyn Any + Send + Sync + RefUnwindSafe>);
 
 impl Attachment {
@@ -151,25 +150,21 @@ impl Stats {
     }
 
     /// The same counts with what observers have measured.
-    #[doc(hidden)]
     pub fn with_remarks(self, remarks: Vec<Remark>) -> Self {
         Self { remarks, ..self }
     }
 
     /// Adds one that is known only after the run.
-    #[doc(hidden)]
     pub fn add_remark(&mut self, remark: Remark) {
         self.remarks.push(remark);
     }
 
     /// Adds numbers of a type that only higher layers know.
-    #[doc(hidden)]
     pub fn attach(&mut self, attachments: impl IntoIterator<Item = Attachment>) {
         self.attachments.extend(attachments);
     }
 
     /// The last attachment of this type.
-    #[doc(hidden)]
     pub fn attached<T: Any>(&self) -> Option<&T> {
         self.attachments.iter().rev().find_map(|attachment| (&*attachment.0 as &dyn Any).downcast_ref())
     }

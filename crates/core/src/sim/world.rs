@@ -256,14 +256,12 @@ impl<P: Protocol> World<P> {
 
     /// Sends only the outline of the run: faults, crashes, roles, notes, and operations without their texts. That is enough for charts
     /// over time, and much cheaper, because no message is formatted.
-    #[doc(hidden)]
     pub fn outline_into(&mut self, sink: Box<dyn Sink>) {
         self.sink = Some(sink);
         self.is_traced = false;
     }
 
     /// Before the run: a percentile of the latency will be held against this bound, so rounding must not take it across.
-    #[doc(hidden)]
     pub fn mark_latency(&mut self, bound: Span) {
         self.stats.latency.mark(bound);
         self.stats.in_vain.mark(bound);

@@ -42,7 +42,6 @@ impl Unit {
     }
 
     /// Reads a number with its unit.
-    #[doc(hidden)]
     pub fn read(text: &str) -> Option<(Self, u64)> {
         let count = || text.parse().ok().map(|count| (Self::Count, count));
         let rate = || text.parse().ok().map(|rate: Rate| (Self::Millihertz, rate.as_millihertz()));
@@ -51,7 +50,6 @@ impl Unit {
         count().or_else(rate).or_else(time).or_else(share)
     }
 
-    #[doc(hidden)]
     pub fn of(limit: Limit) -> (Self, u64) {
         match limit {
             Limit::Count(count) => (Self::Count, count),
@@ -77,7 +75,6 @@ impl Unit {
     }
 
     /// The unit of a chart's axis.
-    #[doc(hidden)]
     pub fn axis(self) -> &'static str {
         match self {
             Self::Count => "",
@@ -89,7 +86,6 @@ impl Unit {
     }
 
     /// A number in thousandths of that unit.
-    #[doc(hidden)]
     pub fn thousandths(self, value: u64) -> u64 {
         match self {
             Self::Count => value.saturating_mul(1_000),

@@ -32,7 +32,6 @@ mod timeouts;
 pub use compare::{Comparison, Difference, compare};
 pub use cures::Cure;
 pub use loss::{Loss, Part};
-#[doc(hidden)]
 pub use parts::{Measured, measure_part, rank_measured};
 pub use ranking::{Harm, Ranking, Row, Tried};
 pub use targets::{Fault, Scope, Target};

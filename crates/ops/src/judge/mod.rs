@@ -3,7 +3,6 @@
 mod jepsen;
 
 pub use jepsen::JepsenFiles;
-#[doc(hidden)]
 pub use jepsen::our_level;
 
 use crate::{Control, Error, Result};
@@ -161,7 +160,6 @@ fn criterion(model: &str) -> Option<Criterion> {
 }
 
 /// How bad a verdict is.
-#[doc(hidden)]
 pub fn severity(judged: &Judged) -> u8 {
     match judged.judgement.verdict {
         Verdict::Pass => 0,

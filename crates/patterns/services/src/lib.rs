@@ -18,19 +18,13 @@
 //!
 //! The policies themselves are in [`policy`](faultlab_policy).
 
-#[doc(hidden)]
 pub mod activator;
 pub mod bugs;
-#[doc(hidden)]
 pub mod calls;
-#[doc(hidden)]
 pub mod client;
 pub mod config;
-#[doc(hidden)]
 pub mod context;
-#[doc(hidden)]
 pub mod controller;
-#[doc(hidden)]
 pub mod events;
 pub mod testing;
 /// What is settled before a run and never changes.
@@ -38,23 +32,16 @@ pub mod fixed {
     pub use faultlab_scenario::kit::Fixed;
 }
 mod gauges;
-#[doc(hidden)]
 pub mod healing;
-#[doc(hidden)]
 pub mod instance;
 mod limiter;
-#[doc(hidden)]
 pub mod mesh;
-#[doc(hidden)]
 pub mod message;
 mod observer;
-#[doc(hidden)]
 pub mod properties;
 mod show;
-#[doc(hidden)]
 pub mod slab;
 mod studies;
-#[doc(hidden)]
 pub mod topology;
 mod tradeoffs;
 mod visits;

@@ -25,7 +25,6 @@ pub(super) use finding::{LATER, finding};
 pub(super) use life::{Phase, SUCCESS};
 pub(super) use session::{LOST, Plan, STARTS_AGAIN, Seat, Session};
 pub(super) use stop::SERVICE_HAS_ENDED;
-#[doc(hidden)]
 pub use stop::{Cause, Stop};
 pub(super) use tape::{Entry, Tape, call_and_files, last_of, lock};
 

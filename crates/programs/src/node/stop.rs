@@ -8,7 +8,6 @@ use faultlab_ptrace::Trouble;
 use std::net::SocketAddrV4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Cause {
     /// A program ended, or did not get ready.
     Down,
@@ -21,16 +20,11 @@ pub enum Cause {
 }
 
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Stop {
-    #[doc(hidden)]
     pub cause: Cause,
-    #[doc(hidden)]
     pub message: String,
-    #[doc(hidden)]
     pub help: &'static str,
     /// The end of the node's log.
-    #[doc(hidden)]
     pub log: Vec<String>,
 }
 

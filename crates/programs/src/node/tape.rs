@@ -80,7 +80,6 @@ pub(in super::super) fn call_and_files(text: &str) -> (&str, Vec<&str>) {
 }
 
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Tape {
     is_claimed: AtomicBool,
     /// The version of its file, if it was read from one.
@@ -127,7 +126,6 @@ impl Tape {
     }
 
     /// Whether it was read from a file.
-    #[doc(hidden)]
     pub fn is_read(&self) -> bool {
         self.version.get().is_some()
     }
@@ -183,7 +181,6 @@ impl Tape {
     }
 
     /// Why the programs were stopped, if they were.
-    #[doc(hidden)]
     pub fn stop(&self) -> Option<&Stop> {
         self.stop.get()
     }
@@ -218,7 +215,6 @@ impl Tape {
     }
 
     /// How far the run has come, in words.
-    #[doc(hidden)]
     pub fn progress(&self) -> String {
         lock(&self.progress).1.clone()
     }
@@ -294,14 +290,12 @@ impl Tape {
         Ok(())
     }
 
-    #[doc(hidden)]
     pub fn write(&self, out: &mut dyn Write) -> io::Result<()> {
         lock(&self.entries).iter().try_for_each(|entry| writeln!(out, "{}", serde_json::to_string(entry)?))?;
         out.flush()
     }
 
     /// Writes the logs of all nodes in the order of the run, each line with its node and that node's clock.
-    #[doc(hidden)]
     pub fn write_logs(&self, out: &mut dyn Write) -> io::Result<()> {
         for entry in lock(&self.entries).iter() {
             let notes = entry.step.notes.iter().map(|note| format!("({note})"));

@@ -50,13 +50,11 @@ pub(super) fn draw(scenario: &Scenario, number: u64) -> Scenario {
 
 impl Scenario {
     /// The run whose points `crash_points` tries.
-    #[doc(hidden)]
     pub fn healthy(&self) -> Self {
         Self::new(healthy(&self.file), Some(self.seed())).expect("the file was read before")
     }
 
     /// How many runs try all points, if `crash_points` is set. It makes the healthy run to find out.
-    #[doc(hidden)]
     pub fn runs_of_crash_points(&self) -> Option<u64> {
         let healthy = self.file.config.crash_points.then(|| self.healthy())?;
         healthy.run(&RunOptions::default());
@@ -65,7 +63,6 @@ impl Scenario {
     }
 
     /// For a healthy run that is over: how many points it has, and how many runs try each of them.
-    #[doc(hidden)]
     pub fn crash_points(&self) -> (u64, u64) {
         let until = Time::ZERO + self.file.until();
         let is_point = |request: &DiskRequest| matches!(request, DiskRequest::Change(_) | DiskRequest::SyncOf(..));

@@ -129,14 +129,12 @@ impl Scenario {
     }
 
     /// The story of a run that is over, line by line, if its programs have sockets.
-    #[doc(hidden)]
     pub fn story(&self) -> Option<Vec<String>> {
         let story = self.file.config.has_sockets().then(|| Story::of(&self.tape))?;
         Some(story.lines.iter().map(|line| story.tell(line)).collect())
     }
 
     /// The same for the run explorer, or else the logs: the time, the node and the text of each line.
-    #[doc(hidden)]
     pub fn logs(&self) -> Vec<(Time, String, String)> {
         let story = Story::of(&self.tape);
         // The explorer shows faults itself.

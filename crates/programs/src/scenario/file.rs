@@ -257,7 +257,6 @@ pub(super) fn with(mut document: Document, other: &Document, names: &[&str]) -> 
 }
 
 /// The words of each command in a scenario of programs.
-#[doc(hidden)]
 pub fn commands(document: &mut Document) -> impl Iterator<Item = &mut Vec<Value>> {
     written_commands(document).into_iter().filter_map(Value::as_array_mut)
 }

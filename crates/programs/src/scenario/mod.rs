@@ -17,7 +17,6 @@ mod pattern;
 mod plans;
 mod refusals;
 
-#[doc(hidden)]
 pub use file::commands;
 pub use pattern::Process;
 
@@ -42,7 +41,6 @@ use std::any::Any;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
-#[doc(hidden)]
 pub struct Scenario {
     file: File,
     variants: Vec<(String, File)>,
@@ -102,7 +100,6 @@ impl Scenario {
     }
 
     /// Lets it replay the tape in a file, and start no program.
-    #[doc(hidden)]
     pub fn replay(&self, file: &mut dyn std::io::Read) -> serde_json::Result<()> {
         self.tape.read(file)?;
         if self.tape.is_former()
@@ -114,64 +111,53 @@ impl Scenario {
     }
 
     /// The scenario behind the trait, if it is one of programs.
-    #[doc(hidden)]
     pub fn of(scenario: &dyn AnyScenario) -> Option<&Self> {
         scenario.as_any()?.downcast_ref()
     }
 
-    #[doc(hidden)]
     pub fn tape(&self) -> &Tape {
         &self.tape
     }
 
     /// What it runs, with its environment variables.
-    #[doc(hidden)]
     pub fn command(&self) -> String {
         consent::command_line(&self.file.config)
     }
 
     /// The name under which it was loaded.
-    #[doc(hidden)]
     pub fn origin(&self) -> &str {
         &self.file.origin
     }
 
-    #[doc(hidden)]
     pub fn is_in_real_time(&self) -> bool {
         self.file.config.time == Timing::Real
     }
 
-    #[doc(hidden)]
     pub fn is_application(&self) -> bool {
         self.file.config.is_application()
     }
 
     /// Whether its processes can be killed or suspended.
-    #[doc(hidden)]
     pub fn is_in_simulated_time(&self) -> bool {
         self.file.config.time == Timing::Simulated
     }
 
     /// Whether it has `tolerates`, although sweeps draw their faults from its `[nemesis]`.
-    #[doc(hidden)]
     pub fn ignores_tolerates(&self) -> bool {
         self.file.config.tolerates.is_some() && self.file.document.0.contains_key("nemesis")
     }
 
     /// Under which file system its run has failed, if a power failure has lost anything in it.
-    #[doc(hidden)]
     pub fn disk(&self) -> Option<&str> {
         self.disk.get().map(String::as_str)
     }
 
     /// The operations that its test has printed, as a file for `faultlab judge`.
-    #[doc(hidden)]
     pub fn history(&self) -> Option<String> {
         Some(properties::history(&self.tape, self.file.config.test.as_ref()?.model.as_ref()?))
     }
 
     /// For each service or other program: its name, its executable and the other files in its command, and its `PATH`.
-    #[doc(hidden)]
     pub fn programs(&self) -> Vec<(String, Vec<PathBuf>, String)> {
         let plan = self.file.plan(0);
         let describe = |(node, machine): (NodeId, &Machine)| {
@@ -190,7 +176,6 @@ impl Scenario {
     }
 
     /// Why a program cannot be started, with its place in the scenario's text. It runs the setups, and no other program.
-    #[doc(hidden)]
     pub fn obstacle(&self, text: &str) -> Option<Problem> {
         let plan = self.file.plan(0);
         distinct(&plan).into_iter().find_map(|(node, machine)| {

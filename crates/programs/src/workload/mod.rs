@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "WorkloadKind")]
-#[doc(hidden)]
 pub enum Kind {
     Echo,
     UniqueIds,
@@ -36,19 +35,16 @@ pub enum Kind {
 
 impl Kind {
     /// Whether it is judged by what clients read after a quiet time.
-    #[doc(hidden)]
     pub fn has_last_reads(self) -> bool {
         matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka | Self::JobQueue)
     }
 
     /// Whether its operations are transactions.
-    #[doc(hidden)]
     pub fn has_transactions(self) -> bool {
         matches!(self, Self::TxnListAppend | Self::TxnRwRegister)
     }
 
     /// Whether `keys` and the settings beside it choose the keys of its operations.
-    #[doc(hidden)]
     pub fn has_keys(self) -> bool {
         self.has_transactions() || self == Self::Kafka
     }

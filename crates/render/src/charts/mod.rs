@@ -39,7 +39,6 @@ mod sweep;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use capacity::{Capacity, Objective, Probes};
 pub use curves::{Curve, Curves, Known, Place};
 pub use laws::{Law, Laws, Point};
@@ -150,7 +149,6 @@ fn compose_violation(found: &Found, nemesis: &[Disturbance]) -> picture::Picture
 }
 
 /// Draws how the objectives of a scenario fare as one setting changes.
-#[doc(hidden)]
 pub fn draw_capacity(capacity: &Capacity, format: Format) -> Result<Chart, ChartError> {
     picture::register_fonts()?;
     Ok(Chart { name: "capacity", bytes: render::render("capacity", &capacity::compose(capacity), format)? })

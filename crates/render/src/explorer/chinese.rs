@@ -8,7 +8,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// The page of a run in Chinese. `files` are the gettext files by their paths, and `summary` is what the page shows.
-#[doc(hidden)]
 pub fn in_chinese(page: &str, files: &[(&str, &str)], group: &str, about: &str, summary: &Value) -> String {
     let mut shown = vec![about];
     strings(summary, &mut shown);

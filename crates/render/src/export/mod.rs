@@ -30,7 +30,6 @@ pub use mermaid::{TAKES as MERMAID_TAKES, mermaid};
 pub use perfetto::perfetto;
 pub use shiviz::shiviz;
 pub use spans::{jaeger_at, otlp_at, zipkin_at};
-#[doc(hidden)]
 pub use svg::escaped;
 pub use svg::{Crowded, svg};
 

@@ -66,7 +66,6 @@ impl Drawing {
     }
 
     /// Ends its axes of time with the run.
-    #[doc(hidden)]
     pub fn until(mut self, end: Time) -> Self {
         for panel in self.panels.iter_mut().filter(|panel| panel.x == Axis::Time) {
             panel.x = Axis::Between(Time::ZERO, end);
@@ -260,7 +259,6 @@ pub enum Shape {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "each is the shape of the same name")]
 pub enum Form {
     Line,
     Steps,

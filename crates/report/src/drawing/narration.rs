@@ -146,7 +146,6 @@ impl Narration {
     }
 
     /// Gives nodes their names in all texts: `#3` becomes `n4`.
-    #[doc(hidden)]
     pub fn name_nodes(&mut self, name: &dyn Fn(NodeId) -> Option<String>) {
         let rename = |text: &mut String| {
             if text.contains('#') {

@@ -171,7 +171,6 @@ impl Runs<'_> {
 
 impl CallGraph {
     /// This graph of `run`, with causes that control runs have checked. `None` if there is nothing to check.
-    #[doc(hidden)]
     pub fn checked(&self, run: &Stats, repeat: Repeat, missed: Missed) -> Option<Self> {
         if self.targets.is_empty() {
             return None;

@@ -54,12 +54,10 @@ pub struct CallGraph {
     /// What control runs have shown, if any have checked the causes.
     pub controls: Option<Controls>,
     /// One for each of the faults, if the pattern tells.
-    #[doc(hidden)]
     pub targets: Vec<FaultTarget>,
 }
 
 /// The services that a fault was aimed at.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultTarget {
     /// The number of the fault in its run.
@@ -85,7 +83,6 @@ impl FaultTarget {
 }
 
 /// The calls from one service to another that cross a partition or a bad link.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartedCall {
     /// The place of the caller.
@@ -167,7 +164,6 @@ impl Call {
 
 impl CallGraph {
     /// Finds health and causes from the numbers. All nodes and calls have the same slices, and at least one.
-    #[doc(hidden)]
     pub fn with_targets(
         slice: Span,
         end: Time,

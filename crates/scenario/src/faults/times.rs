@@ -4,7 +4,6 @@ use super::table::FaultTable;
 use faultlab_core::engine::Span;
 
 /// How many times the faults of one scenario may begin.
-#[doc(hidden)]
 pub const MOST_FAULTS: usize = 10_000;
 
 /// When a fault begins: once, or again and again, up to one more time than is allowed.

@@ -30,7 +30,6 @@ pub(crate) struct Common {
 }
 
 /// How the first comment of a regression begins. Stored files have no other sign of their origin.
-#[doc(hidden)]
 pub const FOUND_BY_TEST: &str = "Found by the test ";
 
 impl Common {

@@ -5,7 +5,6 @@ use crate::faults::table::FaultTable;
 use faultlab_core::engine::Span;
 
 /// What happens when in a scenario, as values.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct Timetable {
     /// `duration`.

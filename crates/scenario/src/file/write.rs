@@ -32,7 +32,6 @@ impl Document {
     }
 
     /// A name as a key of TOML: in quotes if it needs them.
-    #[doc(hidden)]
     pub fn key(name: &str) -> String {
         quoted(name)
     }

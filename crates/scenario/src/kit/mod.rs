@@ -23,7 +23,6 @@ pub mod real;
 mod settings;
 
 pub use fixed::Fixed;
-#[doc(hidden)]
 pub use numbers::{percent, remarked};
 pub use real::{Real, Vector};
 pub use settings::{problem, vary};

@@ -253,7 +253,6 @@ fn worded(mut mistakes: Vec<Mistake>, text: &str, schema: &dyn Fn() -> Schema) -
 }
 
 /// Where the value under `path` stands; the nearest table around it if it was left out.
-#[doc(hidden)]
 pub fn locate(file: &DeTable<'_>, path: &[&str]) -> Range<usize> {
     let mut found = 0..0;
     let mut value: Option<&DeValue<'_>> = None;

@@ -87,7 +87,6 @@ pub trait Pattern: Sync + Send + 'static {
     /// Explains the abbreviations in its messages and states to readers of a failure; empty if they need no explanation.
     const NOTATION: &'static str = "";
     /// Whether `#3` in a violation is the id of a node, which reports then replace by its name. In other texts it may mean anything.
-    #[doc(hidden)]
     const WRITES_NODE_IDS: bool = false;
     /// The roles that its servers take.
     const ROLES: &'static [&'static str] = &[];

@@ -61,7 +61,6 @@ pub enum Hazard {
 /// The keys of settings that a monitor has seen to do no harm in a run. A replay alone may convict one, because a cure that changes the
 /// timing can make a violation with another cause go away.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Harmless(pub(crate) Vec<&'static str>);
 
 impl Harmless {

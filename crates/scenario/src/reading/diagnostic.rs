@@ -8,7 +8,6 @@ use std::fmt;
 use std::ops::Range;
 
 /// How many mistakes of one file are reported. The others are counted.
-#[doc(hidden)]
 pub const MOST_PROBLEMS: usize = 20;
 
 /// How many bytes of a message are shown: it may quote a long text of the file.
@@ -86,7 +85,6 @@ impl ScenarioError {
     }
 
     /// Each mistake with the lines around it.
-    #[doc(hidden)]
     pub fn mistakes(&self) -> impl Iterator<Item = (&Problem, &Excerpt)> {
         self.located.iter().map(|located| (&located.problem, &located.excerpt))
     }
@@ -144,7 +142,6 @@ impl Diagnostic for Located {
 
 /// The known name nearest to what was written, if it is near enough to have been meant: most letters agree, or at most
 /// half of them would have to be changed.
-#[doc(hidden)]
 pub fn nearest<'a>(written: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     nearest_of(written, &mut known.into_iter())
 }
@@ -167,7 +164,6 @@ fn nearest_of<'a>(written: &str, known: &mut dyn Iterator<Item = &'a str>) -> Op
 }
 
 /// Help for a name that is not known: what was probably meant, or all there is.
-#[doc(hidden)]
 pub fn help_for<'a>(what: &str, written: &str, known: impl IntoIterator<Item = &'a str> + Clone) -> String {
     help_among(what, written, &mut known.into_iter())
 }

@@ -9,14 +9,12 @@ use std::path::Path;
 use std::{fs, io};
 
 /// The largest scenario file. No real one is that long, and it is little enough to read from a wrong input, such as a device.
-#[doc(hidden)]
 pub const MOST_BYTES: usize = 4 << 20;
 
 /// How much of a file that is too large tells what it is.
 const START: usize = 4_000;
 
 /// The text of the scenario file `name`. Of a file larger than [`MOST_BYTES`] the beginning is enough.
-#[doc(hidden)]
 pub fn text_of(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
     if bytes.len() > MOST_BYTES {
         let start = String::from_utf8_lossy(&bytes[..START]);
@@ -30,7 +28,6 @@ pub fn text_of(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
 }
 
 /// The text of the file `name`, without its byte-order mark.
-#[doc(hidden)]
 pub fn decode(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
     // Java defines ISO-8859-1 for these files. The library has it under the name of its superset.
     let usual = if name.ends_with(".properties") { WINDOWS_1252 } else { UTF_8 };
@@ -47,7 +44,6 @@ pub fn decode(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
 }
 
 /// As [`fs::read_to_string`], by way of [`decode`].
-#[doc(hidden)]
 pub fn read_text(path: &Path) -> io::Result<String> {
     let text = decode(&path.file_name().unwrap_or_default().to_string_lossy(), &fs::read(path)?);
     text.map_err(|error| io::Error::other(format!("{}; save it as UTF-8", error.message)))

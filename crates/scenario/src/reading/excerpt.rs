@@ -13,15 +13,12 @@ const AFTER: usize = 120;
 
 /// The line of a mistake, with the lines before and after it.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Excerpt {
-    #[doc(hidden)]
     pub name: String,
     text: String,
     /// How many lines of the file come before the excerpt.
     skipped: usize,
     /// Where the mistake stands: line and column, counted from one.
-    #[doc(hidden)]
     pub place: (usize, usize),
     /// The mistake within the excerpt.
     pub(super) marked: Range<usize>,
@@ -62,13 +59,11 @@ impl Excerpt {
 
 impl Excerpt {
     /// The lines, each with its number in the file.
-    #[doc(hidden)]
     pub fn lines(&self) -> impl Iterator<Item = (usize, &str)> {
         (self.skipped + 1..).zip(self.text.lines())
     }
 
     /// The line of the mistake up to it, and the mistake.
-    #[doc(hidden)]
     pub fn mark(&self) -> (&str, &str) {
         let begin = self.text[..self.marked.start].rfind('\n').map_or(0, |end| end + 1);
         (&self.text[begin..self.marked.start], &self.text[self.marked.clone()])

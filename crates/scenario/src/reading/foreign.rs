@@ -2,13 +2,10 @@
 
 /// Why a file is not text, or not a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Unreadable {
     /// Its name, and what is wrong with it.
-    #[doc(hidden)]
     pub message: String,
     /// What to do.
-    #[doc(hidden)]
     pub help: String,
 }
 

@@ -53,7 +53,6 @@ impl<'t> Findings<'t> {
 
 /// Reads a table that was made and not parsed; `None` if it has any mistake. It is written and parsed first, so that settings need
 /// only one deserializer: compiling a second one for each pattern takes longer than this ever does.
-#[doc(hidden)]
 pub fn made<T: DeserializeOwned>(table: &Table) -> Option<T> {
     let text = table.to_string();
     let table = DeTable::parse(&text).expect("what is written can be parsed");

@@ -8,7 +8,6 @@ use super::wording::within;
 use std::ops::Range;
 
 /// How many tables and lists may stand within each other: the TOML reader stops there.
-#[doc(hidden)]
 pub const MOST_LEVELS: usize = 80;
 
 /// The mistake that the reader found in this line.

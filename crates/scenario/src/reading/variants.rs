@@ -47,7 +47,6 @@ pub(crate) fn schema_of_changes() -> Schema {
 ///
 /// # Errors
 /// What is wrong with the list itself.
-#[doc(hidden)]
 pub fn apply_changes(file: &mut DeTable<'_>) -> Result<(), Problem> {
     let Some(changes) = file.remove(CHANGE) else { return Ok(()) };
     let help = "write [[change]], and below it lines such as config.calls.retries = 0";

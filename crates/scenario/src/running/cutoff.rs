@@ -1,7 +1,6 @@
 //! Runs that end as soon as the caller knows enough.
 
 /// When a run ends before its duration is over. Its report then says [`End::EventLimit`](faultlab_core::sim::End::EventLimit).
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cutoff {
     /// After so many events, unless the scenario's own limit is lower.
@@ -11,7 +10,6 @@ pub struct Cutoff {
 }
 
 /// The violation that ends a run.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Awaited {
     /// The run goes on after each violation.

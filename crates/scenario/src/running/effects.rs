@@ -12,7 +12,6 @@ use faultlab_core::engine::Span;
 use faultlab_core::sim::FaultEffect;
 
 /// The property that every scenario with faults is checked for.
-#[doc(hidden)]
 pub const EVERY_FAULT: Property = Property {
     name: "every-fault-strikes",
     claim: "Every fault affects a node, a link or a message at least once",

@@ -25,13 +25,11 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 }
 
 /// The key of each kind of `[[fault]]`, also of those that only real programs have.
-#[doc(hidden)]
 pub fn fault_keys() -> impl Iterator<Item = &'static str> {
     FaultTable::all_kinds().map(|kind| kind.name)
 }
 
 /// Whether this is the key of a `[[fault]]` whose value is its target, as in `kill = "n1"`.
-#[doc(hidden)]
 pub fn names_target(key: &str) -> bool {
     FaultTable::all_kinds().any(|kind| kind.name == key && matches!(kind.whom, Whom::Nodes { within: None, .. }))
 }

@@ -78,7 +78,6 @@ impl Header {
     }
 
     /// The same for a sweep that is neither continued nor combined with others. It takes no run.
-    #[doc(hidden)]
     pub fn unprobed(
         scenario: &dyn AnyScenario,
         file: &str,
@@ -104,7 +103,6 @@ impl Header {
     }
 
     /// The same with the names and digests of the files that its programs consist of.
-    #[doc(hidden)]
     pub fn with_programs(mut self, files: impl Iterator<Item = (String, String)>) -> Self {
         self.probe.extend(files.map(|(name, digest)| format!("\n{} {digest}", name.escape_debug())));
         self

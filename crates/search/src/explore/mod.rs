@@ -16,7 +16,6 @@ pub mod journal;
 pub mod mix;
 pub(crate) mod notes;
 pub mod outcome;
-#[doc(hidden)]
 pub mod parallel;
 pub mod scoreboard;
 pub mod shrink;

@@ -145,7 +145,6 @@ impl Test {
     }
 
     /// A test of the scenario in a file. `relocate` rewrites the paths in a failure for the folder in which it is stored.
-    #[doc(hidden)]
     pub fn of_file(
         pattern: impl AnyPattern + Send + 'static,
         path: PathBuf,

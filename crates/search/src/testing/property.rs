@@ -8,7 +8,6 @@ use faultlab_core::sim::World;
 
 /// Ends a property with an error unless a condition is true. The other arguments are those of `format!`, and say what was seen.
 #[macro_export]
-#[doc(hidden)]
 macro_rules! __ensure {
     ($condition:expr $(,)?) => {
         $crate::testing::ensure!($condition, "`{}` is false", stringify!($condition))

@@ -132,7 +132,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The times in which a shared connection waited for a retransmission although its partition had ended, each with its receiver.
-    #[doc(hidden)]
     pub fn stalls(&self) -> impl Iterator<Item = (NodeId, Range<Time>)> {
         let present = self.stalled.iter().filter_map(|(connection, it)| Some((connection.to, it.healed?..self.now)));
         self.past_stalls.iter().cloned().chain(present)

@@ -12,7 +12,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// Whether it has handled an input, and its timers, messages and writes still wait for the end of that work.
-    #[doc(hidden)]
     pub fn has_deferred_effects(&self, id: NodeId) -> bool {
         !self.hosts[id.index()].deferred.is_empty()
     }

@@ -237,7 +237,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// Notes that an assertion of the test failed here, so that a property can break by it.
-    #[doc(hidden)]
     pub fn object(&mut self, text: String) {
         match self.end {
             None => self.act(Act::Object(text)),
@@ -246,7 +245,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The assertion of the test that has failed, if one has.
-    #[doc(hidden)]
     pub fn objection(&self) -> Option<&str> {
         let at_the_end = self.driven.again.front().filter(|_| self.end.is_some()).map(|done| &done.act);
         match (&self.driven.objection, at_the_end) {

@@ -41,7 +41,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// Does what [`Cluster::keep_last_exchange`](crate::sim::Cluster::keep_last_exchange) does, for a world that is built already.
-    #[doc(hidden)]
     pub fn keep_last_exchange(&mut self) {
         self.exchange.get_or_insert_with(|| Box::new(Exchange::start()));
     }

@@ -413,7 +413,6 @@ impl<P: Protocol> World<P> {
 }
 
 /// What a panic said.
-#[doc(hidden)]
 pub fn panic_text(payload: &(dyn Any + Send)) -> String {
     let text = payload.downcast_ref::<&str>().map(ToString::to_string);
     text.or_else(|| payload.downcast_ref::<String>().cloned()).unwrap_or_else(|| "a panic".into())

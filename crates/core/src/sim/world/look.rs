@@ -242,7 +242,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The longest time so far in which nothing has gone wrong.
-    #[doc(hidden)]
     pub fn longest_fault_free(&self) -> Span {
         self.fault_free.longest(self.now)
     }
@@ -272,7 +271,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The messages among those inputs.
-    #[doc(hidden)]
     pub fn unread(&self, id: NodeId) -> impl Iterator<Item = &P> {
         self.hosts[id.index()].inbox.iter().filter_map(|waiting| match &waiting.input {
             Input::Message { message, .. } => Some(message),

@@ -2,14 +2,10 @@
 //!
 //! Reading order: [`message`], [`server`] (what it remembers), [`client`] (what it sends again), [`properties`].
 
-#[doc(hidden)]
 pub mod client;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod server;
 pub mod testing;
 mod tradeoffs;

@@ -2,15 +2,11 @@
 //!
 //! Reading order: [`message`], [`server`] (the lock service and the storage), [`client`], [`properties`].
 
-#[doc(hidden)]
 pub mod client;
 mod lookahead;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod server;
 mod study;
 pub mod testing;

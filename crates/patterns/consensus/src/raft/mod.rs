@@ -16,11 +16,9 @@
 pub mod core;
 pub mod counters;
 mod narrator;
-#[doc(hidden)]
 pub mod properties;
 mod scenario;
 mod service;
-#[doc(hidden)]
 pub mod stage;
 pub mod testing;
 

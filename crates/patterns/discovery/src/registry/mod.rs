@@ -17,28 +17,20 @@
 //! [`Bug`] lists the bugs that can be planted. Registries that share a log embed
 //! [Raft's core](faultlab_consensus::raft::Core) with the catalogue as the state machine, and are checked by Raft's properties as well.
 
-#[doc(hidden)]
 pub mod automation;
 mod bugs;
 mod catalog;
-#[doc(hidden)]
 pub mod client;
 mod config;
 pub mod counters;
-#[doc(hidden)]
 pub mod disk;
-#[doc(hidden)]
 pub mod instance;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod properties;
 mod protocol;
 mod scenario;
-#[doc(hidden)]
 pub mod server;
-#[doc(hidden)]
 pub mod stage;
 pub mod testing;
 mod words;

@@ -3,18 +3,14 @@
 //! Reading order: [`message`], [`client`], [`server`], [`masks`].
 
 mod bugs;
-#[doc(hidden)]
 pub mod client;
 pub mod config;
 mod learning;
-#[doc(hidden)]
 pub mod masks;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
 mod picture;
 mod properties;
-#[doc(hidden)]
 pub mod server;
 mod studies;
 pub mod testing;

@@ -2,24 +2,17 @@
 //!
 //! Reading order: [`message`], [`site`], [`gateway`], [`mqtt`], [`broker`], [`shadow`], [`kalman`].
 
-#[doc(hidden)]
 pub mod broker;
 mod bugs;
 pub mod config;
-#[doc(hidden)]
 pub mod gateway;
-#[doc(hidden)]
 pub mod kalman;
-#[doc(hidden)]
 pub mod message;
-#[doc(hidden)]
 pub mod mqtt;
 mod narrator;
 mod picture;
 mod properties;
-#[doc(hidden)]
 pub mod shadow;
-#[doc(hidden)]
 pub mod site;
 mod studies;
 pub mod testing;

@@ -4,23 +4,16 @@
 
 pub mod bugs;
 pub mod config;
-#[doc(hidden)]
 pub mod disk;
-#[doc(hidden)]
 pub mod instance;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod operator;
 mod pattern;
 mod products;
 pub mod profile;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod release;
-#[doc(hidden)]
 pub mod server;
 mod studies;
 pub mod testing;

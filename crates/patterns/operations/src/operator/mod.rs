@@ -3,40 +3,25 @@
 //! Reading order: [`object`], [`reconcile`] and [`edge`] (what an operator decides), [`message`], [`store`], [`api`], [`informer`] (list and
 //! watch), [`queue`], [`elector`], [`controller`], [`host`], [`user`], [`properties`].
 
-#[doc(hidden)]
 pub mod api;
-#[doc(hidden)]
 pub mod catalog;
-#[doc(hidden)]
 pub mod controller;
-#[doc(hidden)]
 pub mod edge;
-#[doc(hidden)]
 pub mod elector;
-#[doc(hidden)]
 pub mod feed;
-#[doc(hidden)]
 pub mod host;
-#[doc(hidden)]
 pub mod informer;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod object;
 mod products;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod queue;
-#[doc(hidden)]
 pub mod reconcile;
-#[doc(hidden)]
 pub mod store;
 mod study;
 pub mod testing;
 mod tradeoffs;
-#[doc(hidden)]
 pub mod user;
 mod words;
 mod workload;

@@ -73,7 +73,6 @@ impl fmt::Debug for Bits {
 /// The messages. Those to and from the environment are local: they stand for a node's own hardware.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "each variant describes its fields")]
 pub enum Msg {
     /// To the hardware: reset the memories of a port, and emit photons until an attempt succeeds.
     Prepare { port: Port, at: LocalTime },

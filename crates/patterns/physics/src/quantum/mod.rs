@@ -2,20 +2,16 @@
 //!
 //! Reading order: [`werner`], [`message`], then [`chain`] or [`bb84`].
 
-#[doc(hidden)]
 pub mod bb84;
-#[doc(hidden)]
 pub mod chain;
 mod chance;
 mod config;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
 mod picture;
 mod studies;
 pub mod testing;
 mod tradeoffs;
-#[doc(hidden)]
 pub mod werner;
 
 pub use config::{Config, Mode};

@@ -23,7 +23,6 @@ impl fmt::Debug for Fired {
 /// The messages. An *interval* is as many steps as the synaptic delay has.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "each variant describes its fields")]
 pub enum Msg {
     /// Through the routers: these neurons of a core fired in this step. A step without spikes has no packet.
     Spikes { core: usize, step: Step, fired: Fired },

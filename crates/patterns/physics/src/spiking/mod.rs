@@ -4,19 +4,13 @@
 
 mod config;
 mod layout;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod neurons;
 mod picture;
-#[doc(hidden)]
 pub mod processor;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod reference;
-#[doc(hidden)]
 pub mod router;
 mod studies;
 pub mod testing;

@@ -5,7 +5,6 @@
 mod drawing;
 mod evidence;
 mod log;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
 mod progress;
@@ -14,9 +13,7 @@ mod signer;
 mod study;
 pub mod testing;
 mod tradeoffs;
-#[doc(hidden)]
 pub mod validator;
-#[doc(hidden)]
 pub mod validator_set;
 
 use faultlab_check::Monitor;

@@ -6,7 +6,6 @@ mod attacker;
 mod drawing;
 mod ledger;
 mod merchant;
-#[doc(hidden)]
 pub mod message;
 mod miner;
 mod narrator;

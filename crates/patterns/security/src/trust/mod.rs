@@ -5,7 +5,6 @@
 mod authority;
 mod control;
 mod drawing;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
 mod properties;

@@ -11,24 +11,17 @@
 //! | [`disk`] | what survives a crash: outbox, inbox, queue |
 //! | [`properties`] | what must hold in every run |
 
-#[doc(hidden)]
 pub mod application;
-#[doc(hidden)]
 pub mod bank;
-#[doc(hidden)]
 pub mod broker;
 mod bugs;
 mod config;
-#[doc(hidden)]
 pub mod disk;
-#[doc(hidden)]
 pub mod known;
 mod liveness;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
 mod pattern;
-#[doc(hidden)]
 pub mod properties;
 mod studies;
 pub mod testing;

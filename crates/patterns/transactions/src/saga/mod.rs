@@ -15,27 +15,20 @@
 //! | [`properties`] | what must hold in every run |
 
 mod answers;
-#[doc(hidden)]
 pub mod application;
 mod bugs;
 mod choreography;
 mod config;
-#[doc(hidden)]
 pub mod disk;
 mod liveness;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
 mod odds;
-#[doc(hidden)]
 pub mod orchestrator;
-#[doc(hidden)]
 pub mod participant;
 mod pattern;
 mod policies;
-#[doc(hidden)]
 pub mod properties;
-#[doc(hidden)]
 pub mod slip;
 mod studies;
 pub mod testing;

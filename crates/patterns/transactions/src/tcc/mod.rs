@@ -12,23 +12,17 @@
 //! | [`disk`] | what survives a crash |
 //! | [`properties`] | what must hold in every run |
 
-#[doc(hidden)]
 pub mod application;
 mod bugs;
 mod config;
-#[doc(hidden)]
 pub mod disk;
 mod expiry;
 mod liveness;
-#[doc(hidden)]
 pub mod manager;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod participant;
 mod pattern;
-#[doc(hidden)]
 pub mod properties;
 mod studies;
 pub mod testing;

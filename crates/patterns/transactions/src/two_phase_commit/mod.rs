@@ -21,38 +21,27 @@
 
 pub mod bugs;
 mod claims;
-#[doc(hidden)]
 pub mod client;
 mod config;
-#[doc(hidden)]
 pub mod coordinator;
-#[doc(hidden)]
 pub mod disk;
-#[doc(hidden)]
 pub mod doubt;
 mod liveness;
-#[doc(hidden)]
 pub mod locks;
 mod lookahead;
-#[doc(hidden)]
 pub mod message;
 mod narrator;
-#[doc(hidden)]
 pub mod outcome;
-#[doc(hidden)]
 pub mod participant;
 mod pattern;
-#[doc(hidden)]
 pub mod properties;
 mod show;
 mod stalls;
 mod studies;
 pub mod testing;
 mod tradeoffs;
-#[doc(hidden)]
 pub mod txn;
 mod vary;
-#[doc(hidden)]
 pub mod vote;
 
 pub use bugs::Bug;

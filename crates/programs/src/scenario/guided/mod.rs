@@ -138,13 +138,11 @@ pub(super) fn observing(scenario: &Scenario, run: impl Fn() -> RunReport) -> Run
 }
 
 impl Scenario {
-    #[doc(hidden)]
     pub fn is_guided(&self) -> bool {
         self.file.config.guided
     }
 
     /// The seeds that must run before the plan of this one is known.
-    #[doc(hidden)]
     pub fn earlier_seeds(&self, seed: u64) -> Range<u64> {
         if self.is_guided() && singles::plan(self, seed).is_none() { earlier(seed) } else { 0..0 }
     }

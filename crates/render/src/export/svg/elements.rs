@@ -116,7 +116,6 @@ pub(super) fn hex(Colour(red, green, blue): Colour) -> String {
 }
 
 /// The text as XML has it.
-#[doc(hidden)]
 pub fn escaped(text: &str) -> String {
     let visible = |c: char| if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') { ' ' } else { c };
     let text: String = text.chars().map(visible).collect();

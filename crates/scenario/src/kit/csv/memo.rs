@@ -14,7 +14,6 @@ thread_local! {
 }
 
 /// The result of `read`, which must depend on nothing but the `key`.
-#[doc(hidden)]
 pub fn remembered<T: Clone + 'static>(key: &impl Hash, read: impl FnOnce() -> T) -> T {
     let digest = Digest::of(key);
     let known = RESULTS.with_borrow(|results| {

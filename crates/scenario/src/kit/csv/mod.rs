@@ -22,14 +22,11 @@ mod tests;
 mod times;
 mod units;
 
-#[doc(hidden)]
 pub use memo::remembered;
-#[doc(hidden)]
 pub use numbers::is_amount;
 use numbers::{CellError, Separator};
 pub use records::Record;
 use records::Records;
-#[doc(hidden)]
 pub use series::{Series, rates_over_time};
 use std::fmt;
 
@@ -121,7 +118,6 @@ impl<'t> Csv<'t> {
     }
 
     /// Whether commas divide the columns, so that `"1,3"` may be a list as well as a number.
-    #[doc(hidden)]
     pub fn has_commas_between(&self) -> bool {
         self.has_commas_between
     }
@@ -137,7 +133,6 @@ impl<'t> Csv<'t> {
     }
 
     /// Remarks such as `; rows skipped as comments: 2`, on the caller's counts and on the lines of its text that are no rows.
-    #[doc(hidden)]
     pub fn repairs(&self, text: &str, counts: &[(usize, &str)]) -> String {
         let is_in_row = |line: usize| {
             self.rows.get(self.rows.partition_point(|row| row.last_line < line)).is_some_and(|row| row.line <= line)
@@ -194,7 +189,6 @@ impl<'t> Csv<'t> {
     }
 
     /// As [`Self::numbers`], but the cells may have a unit if all have the same.
-    #[doc(hidden)]
     pub fn quantities(&self, column: usize) -> Result<Vec<Option<f64>>, CsvError> {
         let separator = self.separator(column);
         let first = self.values(column).next().unwrap_or_default();

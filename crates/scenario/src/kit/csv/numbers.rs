@@ -104,7 +104,6 @@ pub(super) fn split_unit(cell: &str) -> (&str, u32, &str) {
 }
 
 /// Whether a cell begins with a digit, perhaps after a minus sign or a currency.
-#[doc(hidden)]
 pub fn is_amount(cell: &str) -> bool {
     cell.trim_start_matches(|it| matches!(it, '-' | ' ' | '\u{a0}') || CURRENCIES.contains(&it))
         .starts_with(char::is_numeric)

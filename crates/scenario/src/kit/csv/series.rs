@@ -9,7 +9,6 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Span};
 
 /// The rates of a table, and how they were found.
-#[doc(hidden)]
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Series {
@@ -22,7 +21,6 @@ pub struct Series {
 }
 
 /// Reads a table of times and rates.
-#[doc(hidden)]
 pub fn rates_over_time(text: &str) -> Result<Series, CsvError> {
     let mut csv = table(text)?;
     csv.join_date_and_clock();

@@ -18,13 +18,11 @@ type Times = Vec<Option<i128>>;
 
 impl Csv<'_> {
     /// Whether a column begins with a date or a time of day.
-    #[doc(hidden)]
     pub fn has_timestamps(&self, column: usize) -> bool {
         self.values(column).next().and_then(Timestamp::in_any_order).is_some()
     }
 
     /// The cells of a column as times. Dates, times of day and Unix times count from the earliest of them.
-    #[doc(hidden)]
     pub fn times(&self, column: usize) -> Result<Vec<Option<Span>>, CsvError> {
         let times = match (self.times_in(column, Order::DayFirst), self.times_in(column, Order::MonthFirst)) {
             (Ok(one), Ok(other)) => {

@@ -18,7 +18,6 @@ impl Choices for Listed<'_> {
 
 impl<P: Protocol> InFlight<P> {
     /// A number that tells messages apart, by their links and their contents.
-    #[doc(hidden)]
     pub fn fingerprint(&self) -> u128 {
         Digest::of(&(self.from, self.to, &self.message))
     }
@@ -26,7 +25,6 @@ impl<P: Protocol> InFlight<P> {
 
 impl<P: Protocol> World<P> {
     /// The world, which is at its beginning, takes these steps and no others.
-    #[doc(hidden)]
     pub fn follow(&mut self, schedule: &Schedule) {
         self.take_control(schedule.operations());
         for (place, step) in schedule.steps.iter().enumerate() {
@@ -78,13 +76,11 @@ impl<P: Protocol> World<P> {
     }
 
     /// The step of the schedule that was not possible, from zero.
-    #[doc(hidden)]
     pub fn stuck_at(&self) -> Option<usize> {
         self.driven.steering.following.as_ref()?.stuck
     }
 
     /// What must happen sooner or later in a fair run, a number for each: messages, timers, syncs and operations.
-    #[doc(hidden)]
     pub fn obligations(&self) -> Vec<u128> {
         let mut all = Vec::new();
         for sent in &self.driven.steering.in_flight {
@@ -98,7 +94,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The obligation that the last step met.
-    #[doc(hidden)]
     pub fn obligation_met(&self) -> Option<u128> {
         self.driven.steering.following.as_ref().map(|following| following.handled)
     }

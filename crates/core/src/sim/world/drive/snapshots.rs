@@ -11,7 +11,6 @@ use std::mem::{self, swap};
 
 impl<P: Protocol> World<P> {
     /// A copy of a node.
-    #[doc(hidden)]
     pub fn snapshot(&self, node: NodeId) -> Snapshot<P> {
         let host = &self.hosts[node.index()];
         Snapshot {
@@ -29,7 +28,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// A number that tells the snapshots of nodes apart.
-    #[doc(hidden)]
     pub fn fingerprint(&self, node: NodeId) -> u128 {
         let (host, digest) = (&self.hosts[node.index()], &mut Digest::default());
         (node, host.node.actor().fingerprint(), host.up, host.incarnation, self.only_synced).hash(digest);
@@ -48,7 +46,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The snapshot and its node change places.
-    #[doc(hidden)]
     pub fn exchange(&mut self, snapshot: &mut Snapshot<P>) {
         let place = snapshot.node.id().index();
         let host = &mut self.hosts[place];
@@ -63,7 +60,6 @@ impl<P: Protocol> World<P> {
 
     /// Exchanges `old` back and `new` in, two snapshots of one node, but moves the node only once. The two change places in memory, so
     /// the caller must swap them afterwards.
-    #[doc(hidden)]
     pub fn replace(&mut self, old: &mut Snapshot<P>, new: &mut Snapshot<P>) {
         self.exchange(new);
         swap(&mut old.history, &mut new.history);
@@ -72,7 +68,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// Lets monitors see the event that led to a snapshot which was just put in. Without one, they see all nodes as changed.
-    #[doc(hidden)]
     pub fn present(&mut self, now: Time, event: Option<&Snapshot<P>>) {
         self.now = now;
         self.only_synced = event.is_some_and(|event| event.only_synced);
@@ -93,19 +88,16 @@ impl<P: Protocol> World<P> {
     }
 
     /// So many operations have begun.
-    #[doc(hidden)]
     pub fn set_operations(&mut self, begun: u64) {
         self.ops = begun;
     }
 
     /// Sets the counts back for monitors that watch a run from its beginning.
-    #[doc(hidden)]
     pub fn reset_counts(&mut self) {
         self.stats = Stats::new(Span::from_secs(1));
     }
 
     /// Ends an event at a node: forgets what only monitors need of it. Returns what it sent, and whether it panicked.
-    #[doc(hidden)]
     pub fn conclude(&mut self, node: NodeId) -> (Vec<InFlight<P>>, bool) {
         self.forget_last_step();
         self.pending_at(node).notes.clear();
@@ -113,7 +105,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// What can happen to a node next.
-    #[doc(hidden)]
     pub fn prospects(&self, node: NodeId) -> Prospects {
         let pending = &self.driven.steering.nodes[node.index()];
         Prospects {

@@ -19,7 +19,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 impl<P: Protocol> World<P> {
     /// From now on nothing happens by itself. The clients get so many operations of the workload, in turn. Returns how many it had.
-    #[doc(hidden)]
     pub fn take_control(&mut self, operations: u64) -> usize {
         self.queue = Queue::new();
         // Any message may be late, so there is no fault-free period in which a monitor could demand progress.
@@ -36,7 +35,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// The operations that [`take_control`](Self::take_control) gave to the clients, each in words after the name of its client.
-    #[doc(hidden)]
     pub fn steered_operations(&self) -> Vec<String> {
         let operations = self.driven.steering.operations.iter();
         operations.map(|(client, op)| format!("{} {op:?}", self.info(*client).name)).collect()
@@ -55,7 +53,6 @@ impl<P: Protocol> World<P> {
     }
 
     /// Lets an event happen that is possible now.
-    #[doc(hidden)]
     pub fn steer(&mut self, now: Time, node: NodeId, stimulus: Stimulus<P>, choices: &mut dyn Choices) {
         self.now = now;
         let (input, record, code) = match stimulus {

@@ -14,7 +14,6 @@ use faultlab_core::engine::LocalTime;
 
 impl<S: StateMachine> Message<S> {
     /// Whether it is a heartbeat, or the answer to one, that says nothing about a log.
-    #[doc(hidden)]
     #[inline]
     pub fn is_bare(&self) -> bool {
         match self {
@@ -27,13 +26,11 @@ impl<S: StateMachine> Message<S> {
 
 impl<S: StateMachine> Core<S> {
     /// The same core with the followers and the heartbeats of HashiCorp's library.
-    #[doc(hidden)]
     pub fn like_hashicorp(self) -> Self {
         Self { watch: Watch::Polling { heard: LocalTime::default() }, ..self }
     }
 
     /// Whether its host must let [bare](Message::is_bare) messages pass the writes that are not durable yet.
-    #[doc(hidden)]
     pub fn has_bare_heartbeats(&self) -> bool {
         self.watch != Watch::Restarting
     }
