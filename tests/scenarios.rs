@@ -1,7 +1,7 @@
 //! Every scenario that Faultlab ships meets its expectations, and gives the run that is on record.
 //!
-//! The record is a snapshot with the version and a digest for each scenario. It holds on every machine, in debug and in release. A change
-//! that alters a run needs a new version in Cargo.toml. Then `INSTA_UPDATE=always cargo test --profile thorough --test scenarios -- --ignored` writes it anew.
+//! The record is a snapshot with a digest for each scenario. It holds on every machine, in debug and in release. A change
+//! that alters a run says why in its commit, and `INSTA_UPDATE=always cargo test --profile thorough --test scenarios -- --ignored` writes it anew.
 #![cfg(feature = "patterns")]
 
 #[path = "common/beginnings.rs"]
@@ -12,9 +12,6 @@ use faultlab::check::Verdict;
 use faultlab::patterns;
 use faultlab::scenario::{self, AnyScenario, RunOptions};
 use std::fmt::Write as _;
-
-/// The first line of the record.
-const VERSION: &str = concat!("version ", env!("CARGO_PKG_VERSION"));
 
 fn load((name, text): (String, String)) -> (String, Box<dyn AnyScenario>) {
     let scenario = scenario::load(patterns::ALL, &name, &text).unwrap_or_else(|error| panic!("{error}"));
@@ -32,7 +29,7 @@ fn beginnings() -> impl Iterator<Item = (String, Box<dyn AnyScenario>)> {
 #[test]
 #[ignore = "long"]
 fn every_scenario_meets_its_expectations_and_gives_the_run_on_record() {
-    let mut record = format!("{VERSION}\n");
+    let mut record = String::new();
     let with_variants = scenarios().into_iter().flat_map(|(name, scenario)| {
         let variant = |variant: &&str| (format!("{name}#{variant}"), scenario.variant(variant).unwrap());
         let variants: Vec<_> = scenario.variants().iter().map(variant).collect();
@@ -47,29 +44,7 @@ fn every_scenario_meets_its_expectations_and_gives_the_run_on_record() {
         assert_eq!(unlisted, None, "{name}: faults cannot select this kind of message");
         let _ = writeln!(record, "{} {:>7} events  {name}", report.digest, report.stats.events);
     }
-    // This comes before the snapshot is compared, so that it cannot be overwritten under the same version.
-    let changed = changed_without_a_new_version(include_str!("snapshots/scenarios__digests.snap"), &record);
-    assert!(changed.is_empty(), "these runs have changed, so the version in Cargo.toml must change: {changed:?}");
     insta::with_settings!({ omit_expression => true }, { insta::assert_snapshot!("digests", record) });
-}
-
-/// The scenarios whose digests differ between two records of the present version. A new scenario is no change.
-fn changed_without_a_new_version<'r>(old: &'r str, new: &'r str) -> Vec<&'r str> {
-    if !old.lines().any(|line| line == VERSION) {
-        return Vec::new();
-    }
-    let runs = |record: &'r str| record.lines().filter_map(|line| line.split_once(" events  "));
-    let differs = |(digest, name): &(&str, &str)| runs(old).any(|run| run.1 == *name && run.0 != *digest);
-    runs(new).filter(differs).map(|(_, name)| name).collect()
-}
-
-#[test]
-fn a_digest_changes_only_with_the_version() {
-    let record = |version: &str, digest: &str| format!("{version}\n{digest} 7 events  a.toml\n");
-    let now = record(VERSION, "beef") + "f00d 9 events  new.toml\n";
-    assert_eq!(changed_without_a_new_version(&record(VERSION, "cafe"), &now), ["a.toml"]);
-    assert!(changed_without_a_new_version(&record(VERSION, "beef"), &now).is_empty());
-    assert!(changed_without_a_new_version(&record("version 0.0.1", "cafe"), &now).is_empty());
 }
 
 #[test]

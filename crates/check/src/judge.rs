@@ -1,11 +1,12 @@
 //! From findings to a verdict.
 
+use super::Observations;
 use super::history::History;
 use super::{Finding, Findings, Interest, Kind, Monitor, Property, Remark};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::trace::RecordId;
-use faultlab_core::sim::{Attachment, End, World};
+use faultlab_core::sim::{End, World};
 
 /// How a property broke first.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,13 +142,7 @@ impl<P: Protocol> Judge<P> {
     }
 
     /// The same with what the monitors have measured.
-    pub fn conclude(self, world: &World<P>) -> (Vec<Judged>, Vec<Remark>) {
-        let (judged, remarks, _) = self.conclude_with_attachments(world);
-        (judged, remarks)
-    }
-
-    /// The same with what they have attached, and with the [`Reasons`](super::Reasons) for what is unknown.
-    pub fn conclude_with_attachments(mut self, world: &World<P>) -> (Vec<Judged>, Vec<Remark>, Vec<Attachment>) {
+    pub fn conclude(mut self, world: &World<P>) -> (Vec<Judged>, Vec<Remark>, Observations) {
         let record = world.last_record();
         let complete = world.end() == Some(End::Finished);
         // A panic of the run ends it, so that of a copy came earlier.
@@ -160,18 +155,17 @@ impl<P: Protocol> Judge<P> {
             }
             watch.claims.close(complete, &mut judged);
         }
-        let Findings { remarks, mut attachments, mut reasons, untested, doubts, .. } = self.findings;
+        let Findings { remarks, mut observations, doubts, .. } = self.findings;
         for (doubt, whys) in doubts {
             let claim = doubt.property();
             if !whys.is_empty() {
-                reasons.0.push((claim.name, whys.join(" · ")));
+                observations.unknown.push((claim.name, whys.join(" · ")));
                 judged.push(Judged { claim, standing: PropertyStatus::Unknown });
             } else if claim.kind == Kind::Sometimes {
                 judged.push(Judged { claim, standing: PropertyStatus::Happened(world.now()) });
             }
         }
-        attachments.extend([Attachment::new(reasons), Attachment::new(untested)]);
-        (judged, remarks, attachments)
+        (judged, remarks, observations)
     }
 }
 
@@ -253,7 +247,7 @@ impl Ledger {
                     *standing = Some(PropertyStatus::Broken(Violation { time, record, event, text, against }));
                 }
                 (Finding::Unknown(why), None) => {
-                    findings.reasons.0.push((claim.name, why));
+                    findings.observations.unknown.push((claim.name, why));
                     *standing = Some(PropertyStatus::Unknown);
                 }
                 (Finding::Happened, None) => *standing = Some(PropertyStatus::Happened(time)),

@@ -14,15 +14,18 @@
 mod doubt;
 pub mod exhaustive;
 mod fork;
-pub mod former;
 mod interest;
 mod judge;
 mod linearizable;
 pub mod liveness;
 mod lookahead;
 mod memory;
+pub mod migrate;
+mod observations;
+pub mod outcomes;
 mod premise;
 pub mod violation;
+mod witness;
 
 pub use doubt::Doubt;
 pub use faultlab_core::sim::Remark;
@@ -38,14 +41,16 @@ pub use linearizable::{Calls, Linearizable, Words};
 pub use liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling, Task};
 pub use lookahead::Lookahead;
 pub use memory::Memory;
+pub use observations::Observations;
 pub use premise::NeedsAnswer;
+pub use witness::FailedHistory;
 
 pub use judge::{NO_PANIC, properties_of};
 pub use liveness::{progress::PROGRESS, settling::SETTLING};
 
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::trace::RecordId;
-use faultlab_core::sim::{Attachment, World};
+use faultlab_core::sim::World;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
@@ -154,23 +159,13 @@ enum Finding {
     Declared(Property),
 }
 
-/// Why properties are unknown, by their names.
-#[derive(Debug, Default)]
-pub struct Reasons(pub Vec<(&'static str, String)>);
-
-/// Why a run has not put properties to the test, by their names.
-#[derive(Clone, Debug, Default)]
-pub struct Untested(pub Vec<(&'static str, &'static str)>);
-
 /// What a monitor found out after one event.
 #[derive(Debug, Default)]
 pub struct Findings {
     found: Vec<(&'static str, Finding)>,
     remarks: Vec<Remark>,
-    attachments: Vec<Attachment>,
-    reasons: Reasons,
+    observations: Observations,
     doubts: BTreeMap<Doubt, Vec<String>>,
-    untested: Untested,
     panic: Option<Violation>,
 }
 
@@ -192,9 +187,9 @@ impl Findings {
         self.remarks.push(remark);
     }
 
-    /// Adds numbers to the counts of the run, for higher layers that know their type.
-    pub fn attach(&mut self, numbers: Attachment) {
-        self.attachments.push(numbers);
+    /// What the report of the run will have besides.
+    pub fn observations(&mut self) -> &mut Observations {
+        &mut self.observations
     }
 
     /// Adds a property to the [claims](Monitor::claims) of a monitor that learns of it only during the run.
@@ -236,7 +231,7 @@ impl Findings {
     /// The run has not put the property to the test; `why` says what was missing, as in "no order was placed". Summaries then do not list
     /// it as holding. The verdict stays as it is.
     pub fn untested(&mut self, name: &'static str, why: &'static str) {
-        self.untested.0.push((name, why));
+        self.observations.untested.push((name, why));
     }
 
     /// What the *sometimes* or *settles* property `name` asks for has happened.

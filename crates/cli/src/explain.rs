@@ -13,7 +13,7 @@ use super::output::{self, BOLD, Failure, styled};
 use super::{Exit, catalogue, faults, format, lab, limits};
 pub(super) use book::plain;
 use book::{Book, Entry};
-use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, former};
+use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, migrate};
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{EVERY_FAULT, NO_HANG, nearest};
 use search::Kind;
@@ -140,8 +140,9 @@ fn of_product(name: &str, book: &Book, json: bool) -> Option<String> {
 fn of_property(name: &str, book: &Book, json: bool) -> Option<String> {
     let mut found: Vec<_> = claims().filter(|(_, claim)| claim.name == name).collect();
     if found.is_empty() {
-        let present =
-            catalogue::all().iter().map(|pattern| (pattern.name(), former::present(pattern.former_properties(), name)));
+        let present = catalogue::all()
+            .iter()
+            .map(|pattern| (pattern.name(), migrate::present(pattern.former_properties(), name)));
         let is_meant = |(owner, claim): &(&str, Property)| {
             present.clone().any(|(pattern, present)| claim.name == present && [pattern, EVERY_PATTERN].contains(owner))
         };

@@ -1,7 +1,7 @@
 //! How quantities are read from a file: with units, or with an error that shows how to write them.
 
 use crate::engine::units::UnitError;
-use crate::engine::{ByteRate, Bytes, Drift, Rate, Share, SignedSpan, Span, SpanRange};
+use crate::engine::{ByteRate, Bytes, Drift, Factor, Rate, Share, SignedSpan, Span, SpanRange};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -145,3 +145,27 @@ macro_rules! quantities {
 }
 
 quantities!(Span, SpanRange, Share, Rate, SignedSpan, Drift, Bytes, ByteRate);
+
+impl Quantity for Factor {
+    const NAME: &'static str = "Factor";
+    const EXPECTED: &'static str = "a factor such as 5 or 1.3";
+    const PATTERN: &'static str = r"^[0-9][0-9_.]*$";
+    const EXAMPLE: &'static str = "1.3";
+}
+
+impl<'de> Deserialize<'de> for Factor {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(QuantityVisitor(PhantomData))
+    }
+}
+
+/// A factor has no unit, so it is written as a number.
+impl Serialize for Factor {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.as_whole() {
+            Some(whole) => serializer.serialize_u64(whole),
+            // The nearest float is printed with the same three decimals.
+            None => serializer.serialize_f64(self.as_thousandths() as f64 / 1_000.0),
+        }
+    }
+}

@@ -6,7 +6,7 @@ use super::settings::{Config, Load, Timing};
 use super::store::Stage;
 use faultlab_core::engine::Span;
 use faultlab_history::judgement::{Consistency, MODELS, Request, Subject};
-use faultlab_scenario::{Mistake, help_for};
+use faultlab_scenario::{SettingProblem, help_for};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -150,11 +150,11 @@ pub(super) fn instance_names(name: &str, instances: u32) -> impl Iterator<Item =
 
 /// Collects mistakes within `[config]`.
 #[derive(Default)]
-struct Mistakes(Vec<Mistake>);
+struct Mistakes(Vec<SettingProblem>);
 
 impl Mistakes {
     fn add(&mut self, path: &[&str], message: impl Into<String>, help: impl Into<String>) {
-        self.0.push(Mistake::at(["config"].iter().chain(path).copied(), message, help));
+        self.0.push(SettingProblem::at(["config"].iter().chain(path).copied(), message, help));
     }
 
     fn command(&mut self, table: &[&str], key: &str, command: Option<&Command>) {
@@ -245,7 +245,7 @@ impl Mistakes {
     }
 }
 
-pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
+pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<SettingProblem> {
     let mut found = Mistakes::default();
     if !config.is_application() {
         return found.0;
@@ -286,7 +286,7 @@ pub(super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
     }
     if *load != Load::default() {
         let help = "leave [workload] out: the test makes the requests, and [config.test] has `until`";
-        found.0.push(Mistake::at(["workload"], "an application has no workload", help));
+        found.0.push(SettingProblem::at(["workload"], "an application has no workload", help));
     }
     found.0
 }

@@ -40,7 +40,7 @@ use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::{AnyPattern, Group};
-use faultlab_scenario::{Counter, Headline, Measure, Mistake, Narrator, Observer, Pattern, SettingProblem, Tolerance};
+use faultlab_scenario::{Counter, Headline, Measure, Narrator, Observer, Pattern, SettingProblem, Tolerance};
 use machines::Machines;
 use message::{Directory, Msg};
 use settings::{Config, Load};
@@ -78,11 +78,7 @@ impl Pattern for Nodes {
     ];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
-        settings::problems(config, load)
-    }
-
-    fn mistakes(config: &Config, load: &Load, _latency: Span) -> Vec<Mistake> {
-        application::mistakes(config, load).into_iter().chain(client::mistakes(config, load)).collect()
+        [settings::problems(config, load), application::mistakes(config, load), client::mistakes(config, load)].concat()
     }
 
     /// What a real program must survive is up to the file system, so no kind of power failure excuses it.

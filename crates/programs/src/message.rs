@@ -15,7 +15,6 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -47,7 +46,7 @@ pub(super) mod code {
 /// The address of `n0`. The others follow.
 const FIRST_ADDRESS: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 1);
 
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Msg {
     /// Its sender, or the client whose request a server forwards.
     pub(super) src: NodeId,
@@ -56,14 +55,6 @@ pub(super) struct Msg {
     pub(super) body: Arc<str>,
     /// What it is if it comes from the machine of a node. It then has no body.
     pub(super) signal: Option<Arc<Signal>>,
-}
-
-/// A missing signal adds nothing, so that the digests of programs without sockets stay as they were recorded.
-impl Hash for Msg {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        (self.src, self.kind, &self.body).hash(state);
-        self.signal.iter().for_each(|signal| signal.hash(state));
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -24,7 +24,7 @@ pub mod graph;
 pub mod groups;
 pub mod jsonl;
 pub mod lines;
-pub mod outcomes;
+pub use faultlab_check::outcomes;
 pub mod states;
 pub mod texts;
 pub mod timeline;

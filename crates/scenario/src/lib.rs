@@ -1,6 +1,6 @@
 //! Scenario files: the cluster, its workload, its faults, and what must hold.
 //!
-//! A scenario is a TOML file. [`load`] parses it, finds its pattern and reads it into [`Scenario`] and the settings of that pattern. This
+//! A scenario is a TOML file. [`load`] parses it, finds its pattern and reads it with the settings of that pattern. This
 //! is the only layer that reads TOML, and it names no concrete pattern: patterns implement [`Pattern`], and the caller passes a
 //! [`Catalogue`] of them.
 //!
@@ -41,11 +41,11 @@ pub use faults::info::{
 pub use faults::nemesis::{Kind as NemesisKind, NemesisTable, PhaseTable, Spread};
 pub use faults::table::FaultTable;
 pub use faults::times::MOST_FAULTS;
+pub use file::FOUND_BY_TEST;
+pub use file::LimitsTable;
 pub use file::OperationTable;
-pub use file::own::FOUND_BY_TEST;
 pub use file::timetable::Timetable;
 pub use file::write::Document;
-pub use file::{LimitsTable, Scenario};
 pub use load::load;
 pub use load::locate;
 pub use pattern::added::Added;
@@ -61,10 +61,10 @@ pub use pattern::premises::Premises;
 pub use pattern::profile::{ProfileInfo, ProfileRule, ProfileValue, Upstream};
 pub use pattern::purpose::Purpose;
 pub use pattern::settings::{
-    MAX_CLIENTS, MAX_SERVERS, Mistake, NoSettings, SettingInfo, SettingProblem, SettingTable, Settings, settings_of,
+    MAX_CLIENTS, MAX_SERVERS, NoSettings, SettingInfo, SettingProblem, SettingTable, Settings, settings_of,
 };
 pub use pattern::system::{System, SystemPattern};
-pub use pattern::tradeoff::{Harmless, Hazard, Tradeoff};
+pub use pattern::tradeoff::{Hazard, Tradeoff};
 pub use pattern::{Bug, Counter, Pattern, Tolerance, study};
 pub use plans::order::Orders;
 pub use reading::diagnostic::help_for;
@@ -80,8 +80,9 @@ pub use running::checking::{CheckError, CheckReport, CheckStage, Counterexample}
 pub use running::cutoff::{Awaited, Cutoff};
 pub use running::effects::EVERY_FAULT;
 pub use running::effects::{DrawnFault, FaultReport};
+pub use running::expectations::{Expectation, PropertyReport, Status};
 pub use running::hangs::NO_HANG;
-pub use running::run::{Expectation, PropertyReport, RunOptions, RunReport, Status};
+pub use running::run::{RunOptions, RunReport};
 pub use running::story::{Misfit, Story};
 pub use running::summary::{MachineSummary, Summary};
 pub use running::troubles;

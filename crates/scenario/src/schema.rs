@@ -1,15 +1,12 @@
 //! The JSON Schema of scenario files, made from the types that read them.
 
 use super::catalogue::Catalogue;
-use super::file::own::Base;
+use super::file::Scenario;
 use super::file::usual::Usual;
 use super::file::write;
 use super::pattern::Pattern;
 use super::pattern::about::About;
 use super::reading::variants;
-use super::tables::check::CheckTable;
-use super::tables::schedule::ScheduleTable;
-use super::tables::story::StoryTable;
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
@@ -26,13 +23,8 @@ pub(super) fn of_pattern<P: Pattern>() -> Schema {
 }
 
 /// The schema of a scenario into which a pattern puts those of its own tables.
-fn of_scenario(mut generator: SchemaGenerator, about: &About, own: [(&str, Schema); 2]) -> Schema {
-    let beside = [
-        ("check", "The bounds of `faultlab check`.", generator.subschema_for::<CheckTable>()),
-        ("schedule", "Every event of the run, in place of random choices.", generator.subschema_for::<ScheduleTable>()),
-        ("story", "Captions that lead a reader through the run.", generator.subschema_for::<StoryTable>()),
-    ];
-    let mut schema = generator.into_root_schema_for::<Base>();
+fn of_scenario(generator: SchemaGenerator, about: &About, own: [(&str, Schema); 2]) -> Schema {
+    let mut schema = generator.into_root_schema_for::<Scenario>();
     schema.insert("title".into(), format!("A scenario of {}", about.name).into());
     if let Some(properties) = schema.get_mut("properties").and_then(Value::as_object_mut) {
         if let Some(pattern) = properties.get_mut("pattern").and_then(Value::as_object_mut) {
@@ -40,9 +32,6 @@ fn of_scenario(mut generator: SchemaGenerator, about: &About, own: [(&str, Schem
         }
         properties.insert(variants::KEY.into(), variants::schema().to_value());
         properties.insert(variants::CHANGE.into(), variants::schema_of_changes().to_value());
-        for (name, description, table) in beside {
-            properties.insert(name.into(), json_schema!({ "allOf": [table], "description": description }).to_value());
-        }
         usual(properties, &about.usual);
         for (name, own) in own {
             let description = properties.get(name).and_then(|table| table.get("description")).cloned();

@@ -4,7 +4,6 @@ mod cases;
 mod numbers;
 
 use crate::common;
-use faultlab::check::Untested;
 use faultlab::explore::mix::Mix;
 use faultlab::explore::outcome::Outcome;
 use faultlab::explore::scoreboard;
@@ -506,7 +505,7 @@ fn shipped_violations_meet_their_premises_and_blame_no_setting_for_a_bug() {
             continue;
         }
         let report = file.run(&RunOptions::default());
-        let Untested(untested) = report.stats.attached().unwrap();
+        let untested = &report.observations.untested;
         let lacks = untested.iter().filter(|(property, _)| file.violates().iter().any(|violated| violated == property));
         // What these lack is the very thing that they demand.
         let demands = [

@@ -13,7 +13,7 @@ use super::successors::{Rules, Worker};
 use super::symmetry::Symmetry;
 use super::tables::{Cache, Input, Set, Store};
 use super::witness::Witness;
-use crate::former;
+use crate::migrate;
 use crate::{Kind, NO_PANIC, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use std::collections::VecDeque;
@@ -231,7 +231,7 @@ impl<'s, 'a> Search<'s, 'a> {
         match (claim.kind, group) {
             _ if !self.rules.bounds.counts(claim.name) => Coverage::Ignored,
             // No run of a search has a fault-free period, so these would hold vacuously.
-            _ if former::needs_fault_free_period(claim.name) => Coverage::NotChecked,
+            _ if migrate::needs_fault_free_period(claim.name) => Coverage::NotChecked,
             (Kind::Settles, _) | (_, Group::Timing) => Coverage::NotChecked,
             _ if observers().any(|observer| observer.undecided.contains(&claim.name)) => Coverage::Undecided,
             (Kind::Sometimes, _) if observers().any(|observer| observer.reached.contains(&claim.name)) => {

@@ -8,26 +8,18 @@ use std::str::FromStr;
 /// Thousandths in a whole.
 const WHOLE: u64 = 1_000;
 
-/// The bit that marks a packed factor as a number of thousandths.
-const FRACTION: u32 = 1 << 31;
-
 /// How many times as long something takes, or how many times as often it happens.
-///
-/// Faults hold their factors as `u32`, in which a whole factor stands for itself. [`pack`](Self::pack) puts any factor there:
-///
-/// ```
-/// use faultlab::engine::Factor;
-/// use faultlab::sim::fault::Action;
-///
-/// let a_third_more = Action::surge(Factor::from_thousandths(1_333).pack());
-/// assert_eq!(Factor::unpack(5).to_string(), "5");
-/// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Factor(u64);
 
 impl Factor {
     /// The factor that changes nothing.
     pub const ONE: Self = Self(WHOLE);
+
+    /// A whole factor.
+    pub const fn whole(times: u32) -> Self {
+        Self(times as u64 * WHOLE)
+    }
 
     /// So many thousandths: 1,300 for a factor of 1.3.
     pub const fn from_thousandths(thousandths: u64) -> Self {
@@ -42,23 +34,6 @@ impl Factor {
     /// This factor as a whole number, if it is one.
     pub fn as_whole(self) -> Option<u64> {
         self.0.is_multiple_of(WHOLE).then_some(self.0 / WHOLE)
-    }
-
-    /// The number that stands for this factor in a fault. It saturates at 2³¹ - 1, or at so many thousandths.
-    pub fn pack(self) -> u32 {
-        let fitted = |number: u64| number.min(u64::from(FRACTION - 1)) as u32;
-        match self.as_whole() {
-            Some(whole) => fitted(whole),
-            None => FRACTION | fitted(self.0),
-        }
-    }
-
-    /// The factor that a number in a fault stands for.
-    pub fn unpack(packed: u32) -> Self {
-        match packed & FRACTION {
-            0 => Self(u64::from(packed) * WHOLE),
-            _ => Self(u64::from(packed & !FRACTION)),
-        }
     }
 
     /// Both factors together, rounded down to thousandths.

@@ -12,17 +12,6 @@ use crate::engine::{Share, Span, Time};
 /// A client that waits longer than that has noticed.
 const WINDOW: Span = Span::from_millis(500);
 
-/// An upper limit for the availability. A pattern attaches it if its operations can succeed while its service is down.
-#[derive(Clone, Copy, Debug)]
-pub struct MaxUptime(pub(super) Share);
-
-impl MaxUptime {
-    /// The service failed for `failed` of `all`, which may be lengths of time or counts.
-    pub fn without(failed: u128, all: u128) -> Self {
-        Self(Share::from_ppm(1_000_000 - (failed.min(all) * 1_000_000).div_ceil(all.max(1)) as u32))
-    }
-}
-
 /// Counts windows while operations begin and end.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Availability {

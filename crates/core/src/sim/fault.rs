@@ -6,7 +6,7 @@
 use super::links;
 pub use super::links::Links;
 use super::names;
-use super::node_fault::{NodeFault, Slowness};
+use super::node_fault::NodeFault;
 use super::some_of::SomeOf;
 use crate::engine::digest::Digest;
 use crate::engine::network::window::Change;
@@ -48,33 +48,11 @@ impl Fault {
     }
 }
 
-/// The role of what asks the clients. No node has it.
-const WORKLOAD: &str = "workload";
-
 impl Action {
-    /// Clients are asked so many times as often, until the fault ends: an open loop has a multiple of its rate, and in a closed loop
-    /// clients think for a fraction of the time. Surges that overlap multiply. For a factor such as 1.3, see [`Factor::pack`].
-    ///
-    /// This is no variant, because programs that match on `Action` must go on compiling. It is written as the role `workload`, whose
-    /// work is multiplied.
-    pub fn surge(times: u32) -> Self {
-        Self::Node(Targets::Role(WORKLOAD.into()), NodeFault::Slow(Slowness { work: times, disk: 1 }))
-    }
-
-    /// How many times as often clients are asked, if this is a surge.
-    pub(super) fn as_surge(&self) -> Option<Factor> {
-        match self {
-            Self::Node(Targets::Role(role), NodeFault::Slow(Slowness { work, .. })) if role == WORKLOAD => {
-                Some(Factor::unpack(*work))
-            }
-            _ => None,
-        }
-    }
-
     /// Its kind in a word: the key under which scenario files have it.
     pub fn word(&self) -> &'static str {
         match self {
-            _ if self.as_surge().is_some() => "surge",
+            Self::Surge(_) => "surge",
             Self::Partition(_) => "partition",
             Self::Crash(_) => "crash",
             Self::Pause(_) => "pause",
@@ -89,6 +67,7 @@ impl Action {
     /// Its selectors.
     pub fn whom(&self) -> Vec<&Targets> {
         match self {
+            Self::Surge(_) => Vec::new(),
             Self::Partition(groups) => groups.iter().collect(),
             Self::Crash(who) | Self::Pause(who) | Self::Node(who, _) | Self::Bridge(who) | Self::Ring(who) => vec![who],
             Self::OneWay(Links { from, to, .. }) | Self::Window(Links { from, to, .. }, _) => vec![from, to],
@@ -115,6 +94,9 @@ pub enum Action {
     Ring(Targets),
     /// What messages meet on some links is changed.
     Window(Links, Change),
+    /// Clients are asked so many times as often: an open loop has a multiple of its rate, and in a closed loop clients think for a
+    /// fraction of the time. Surges that overlap multiply.
+    Surge(Factor),
 }
 
 /// Selects the targets of a fault. Selectors other than names choose among servers.

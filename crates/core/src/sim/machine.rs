@@ -92,12 +92,12 @@ impl Machine {
 
     /// How many times as long work takes, all faults together.
     pub(super) fn work_factor(&self) -> Factor {
-        self.slow.iter().fold(Factor::ONE, |all, (_, one)| all.times(Factor::unpack(one.work)))
+        self.slow.iter().fold(Factor::ONE, |all, (_, one)| all.times(one.work))
     }
 
     /// The same for syncs.
     pub(super) fn disk_factor(&self) -> Factor {
-        self.slow.iter().fold(Factor::ONE, |all, (_, one)| all.times(Factor::unpack(one.disk)))
+        self.slow.iter().fold(Factor::ONE, |all, (_, one)| all.times(one.disk))
     }
 
     /// The greatest share of requests that a fault makes the program fail, and whether they fail at once.

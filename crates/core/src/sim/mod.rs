@@ -56,10 +56,8 @@ mod timetable;
 pub mod workload;
 mod world;
 
-pub use availability::MaxUptime;
 pub use cluster::{Cluster, Limits, Settle, Setup};
 pub use remark::Remark;
-pub use stats::Attachment;
 pub use stats::{KindCounts, Stats};
 pub use timetable::FaultEffect;
 pub use world::panic_text;

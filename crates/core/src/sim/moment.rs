@@ -52,7 +52,7 @@ const THERE: &str = "where it happens";
 impl Targets {
     /// The node where the moment comes that the fault waits for.
     ///
-    /// This is no variant, because programs that match on `Targets` must go on compiling. It is written as a role.
+    /// It is written as a role. A variant would change the [keys](super::fault::Fault::keys) of faults, and so the runs of stored seeds.
     pub fn there() -> Self {
         Self::Role(THERE.into())
     }
@@ -66,6 +66,7 @@ impl Targets {
 /// Names the node where the moment came, wherever the action means it.
 pub(super) fn aim(action: &mut Action, node: &str) {
     let whom: Vec<&mut Targets> = match action {
+        Action::Surge(_) => Vec::new(),
         Action::Partition(groups) => groups.iter_mut().collect(),
         Action::Crash(who) | Action::Pause(who) | Action::Node(who, _) | Action::Bridge(who) | Action::Ring(who) => {
             vec![who]

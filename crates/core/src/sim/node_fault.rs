@@ -42,13 +42,13 @@ pub enum NodeFault {
     Process(ProcessFault),
 }
 
-/// How many times as long things take. For a factor such as 1.3, see [`Factor::pack`].
+/// How many times as long things take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Slowness {
     /// Handling inputs, and [work beside it](crate::actor::Protocol::is_work) that begins meanwhile.
-    pub work: u32,
+    pub work: Factor,
     /// Disk syncs that begin meanwhile.
-    pub disk: u32,
+    pub disk: Factor,
 }
 
 /// How single nodes differ from perfect machines throughout a run.
@@ -84,7 +84,7 @@ impl NodeFault {
                 };
                 format!("crash {whom}{wiped}{late}")
             }
-            Self::Slow(slowness) => match (Factor::unpack(slowness.work), Factor::unpack(slowness.disk)) {
+            Self::Slow(slowness) => match (slowness.work, slowness.disk) {
                 (work, Factor::ONE) => format!("slow {whom}: work x{work}"),
                 (Factor::ONE, disk) => format!("slow {whom}: disk x{disk}"),
                 (work, disk) => format!("slow {whom}: work x{work}, disk x{disk}"),

@@ -1,7 +1,7 @@
 //! The text of [`Targets::Role`](super::fault::Targets::Role) and [`Targets::One`](super::fault::Targets::One): a role, which may have a number
 //! before it and a region behind it, as in `2 follower in eu`.
 //!
-//! This is a text and not a variant with fields, because programs that match on `Targets` must go on compiling. `*` stands for any role.
+//! It stays a text because a fault's random numbers derive from it, and stored seeds must give the same runs. `*` stands for any role.
 
 use super::fault::Candidate;
 use std::fmt;

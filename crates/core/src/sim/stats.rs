@@ -1,15 +1,11 @@
 //! What a run counts, with or without a trace. Its size does not grow with simulated time.
 
-use super::availability::{Availability, MaxUptime};
+use super::availability::Availability;
 use super::remark::Remark;
 use crate::engine::metrics::{Histogram, Series};
 use crate::engine::trace::{Delivery, Outcome};
 use crate::engine::{Share, Span, Time};
-use std::any::Any;
 use std::collections::BTreeMap;
-use std::fmt;
-use std::panic::RefUnwindSafe;
-use std::sync::Arc;
 
 /// How many slices a run's time is cut into.
 const SLICES: u64 = 200;
@@ -88,24 +84,7 @@ pub struct Stats {
     duration: Span,
     /// What observers have measured.
     remarks: Vec<Remark>,
-    attachments: Vec<Attachment>,
-}
-
-/// Numbers of a type that only higher layers know, such as a call graph.
-#[derive(Clone)]
-pub struct Attachment(Arc<dyn Any + Send + Sync + RefUnwindSafe>);
-
-impl Attachment {
-    /// These numbers.
-    pub fn new(numbers: impl Any + Send + Sync + RefUnwindSafe) -> Self {
-        Self(Arc::new(numbers))
-    }
-}
-
-impl fmt::Debug for Attachment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Attachment")
-    }
+    max_uptime: Option<Share>,
 }
 
 impl Stats {
@@ -130,7 +109,7 @@ impl Stats {
             open_earlier: 0,
             duration,
             remarks: Vec::new(),
-            attachments: Vec::new(),
+            max_uptime: None,
         }
     }
 
@@ -149,24 +128,19 @@ impl Stats {
         self.remarks.iter().filter_map(Remark::as_note)
     }
 
-    /// The same counts with what observers have measured.
+    /// The same counts with what monitors have measured.
     pub fn with_remarks(self, remarks: Vec<Remark>) -> Self {
         Self { remarks, ..self }
+    }
+
+    /// The same counts with an upper limit for the [availability](Self::availability).
+    pub fn with_max_uptime(self, max_uptime: Option<Share>) -> Self {
+        Self { max_uptime, ..self }
     }
 
     /// Adds one that is known only after the run.
     pub fn add_remark(&mut self, remark: Remark) {
         self.remarks.push(remark);
-    }
-
-    /// Adds numbers of a type that only higher layers know.
-    pub fn attach(&mut self, attachments: impl IntoIterator<Item = Attachment>) {
-        self.attachments.extend(attachments);
-    }
-
-    /// The last attachment of this type.
-    pub fn attached<T: Any>(&self) -> Option<&T> {
-        self.attachments.iter().rev().find_map(|attachment| (&*attachment.0 as &dyn Any).downcast_ref())
     }
 
     /// Counters noted by nodes, sorted by name.
@@ -214,7 +188,7 @@ impl Stats {
     /// time, or no server ran; `None` if there was no operation.
     pub fn availability(&self) -> Option<Share> {
         let share = self.availability.share(self.duration).filter(|_| self.invoked > 0)?;
-        Some(self.attached().map_or(share, |MaxUptime(max)| share.min(*max)))
+        Some(self.max_uptime.map_or(share, |max| share.min(max)))
     }
 
     #[inline]

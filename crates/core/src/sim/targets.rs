@@ -11,9 +11,15 @@ use crate::engine::trace::RecordKind;
 use crate::engine::{NodeId, SpanRange};
 
 /// The nodes that the fault affects now: the groups of a partition; the two sides of a bridge, then the bridge; the
-/// senders and the receivers of links; else one group.
-pub(super) fn choose(action: &Action, candidates: &[Candidate], rng: &mut Stream) -> Vec<Vec<NodeId>> {
+/// senders and the receivers of links; else one group. A surge affects the clients that are `paced`.
+pub(super) fn choose(
+    action: &Action,
+    candidates: &[Candidate],
+    paced: Vec<NodeId>,
+    rng: &mut Stream,
+) -> Vec<Vec<NodeId>> {
     match action {
+        Action::Surge(_) => vec![paced],
         Action::Partition(groups) => choose_groups(groups, candidates, rng),
         Action::Crash(who) | Action::Pause(who) | Action::Node(who, _) | Action::Ring(who) => {
             vec![who.choose(candidates, rng)]
@@ -60,10 +66,8 @@ fn describe(action: &Action, groups: &[Vec<NodeId>], nodes: &[Candidate]) -> Str
         Targets::Named(_) => format!("{verb} {}", names(&groups[0])),
         _ => format!("{verb} {} ({who})", names(&groups[0])),
     };
-    if let Some(times) = action.as_surge() {
-        return format!("{times} times as many operations");
-    }
     match action {
+        Action::Surge(times) => format!("{times} times as many operations"),
         Action::Partition(_) => {
             let groups: Vec<String> = groups.iter().map(|group| names(group)).collect();
             format!("partition {}", groups.join(" | "))
@@ -130,7 +134,7 @@ fn picture(action: &Action, groups: &[Vec<NodeId>]) -> (Vec<Vec<NodeId>>, Vec<No
             ends.dedup();
             (Vec::new(), ends)
         }
-        Action::Crash(_) | Action::Pause(_) | Action::Node(..) => Default::default(),
+        Action::Crash(_) | Action::Pause(_) | Action::Node(..) | Action::Surge(_) => Default::default(),
     }
 }
 

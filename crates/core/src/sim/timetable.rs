@@ -98,10 +98,8 @@ impl Timetable {
     /// A fault begins and chooses its targets. Those of a surge are given: the clients that are asked at a pace.
     pub(super) fn choose(&mut self, fault: usize, nodes: &[Candidate], paced: Vec<NodeId>, network: &Network) {
         let action = &self.faults[fault].action;
-        let mut groups = match action.as_surge() {
-            Some(_) => vec![paced],
-            None => targets::choose(action, nodes, &mut Stream::new(self.seed, Domain::Fault, self.keys[fault])),
-        };
+        let mut groups =
+            targets::choose(action, nodes, paced, &mut Stream::new(self.seed, Domain::Fault, self.keys[fault]));
         for group in &mut groups {
             group.retain(|node| !network.is_environment(*node));
         }

@@ -7,10 +7,7 @@ use faultlab_scenario::RunReport;
 
 /// What became of the requests and messages of a run.
 pub(crate) fn outcomes(run: &RunReport) -> &Outcomes {
-    static NONE: Outcomes =
-        Outcomes { endpoints: Vec::new(), queues: Vec::new(), oldest: Vec::new(), piling_queue: None };
-    // A run that was stopped has none.
-    run.stats.attached().unwrap_or(&NONE)
+    &run.observations.outcomes
 }
 
 /// The queues of a run, each with its messages that have ended. The dead letters are bad.

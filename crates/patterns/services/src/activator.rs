@@ -6,11 +6,11 @@
 
 use super::HELD;
 use super::bugs::Bug;
-use super::calls::{Calls, Cancelled, Need};
+use super::calls::{Calls, Need};
 use super::context::{Aside, Spent};
 use super::events::NodeEvent;
 use super::fixed::Fixed;
-use super::message::{Asked, Attempt, Failure, Installed, Msg, Status, Timer};
+use super::message::{Asked, Attempt, Failure, Installed, List, Msg, Status, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::collections::VecDeque;
@@ -71,7 +71,7 @@ impl Activator {
     fn reply(&mut self, request: &Request, status: Status, ctx: &mut Context<Msg>) {
         self.answered += 1;
         self.calls.deeds.push(NodeEvent::Replied { to: request.from, attempt: request.attempt, status });
-        let spent = Aside(Spent { queued: ctx.steady().since(request.came), worked: Span::ZERO });
+        let spent = Spent::Handled { queued: Aside(ctx.steady().since(request.came)), worked: Aside(Span::ZERO) };
         ctx.send(request.from, Msg::Reply { attempt: request.attempt, status, spent });
     }
 
@@ -89,13 +89,13 @@ impl Activator {
     }
 
     /// The controller says which instances are ready.
-    fn list(&mut self, service: u32, usable: &[u32], ctx: &Context<Msg>) {
+    fn list(&mut self, list: List, usable: &[u32], ctx: &Context<Msg>) {
         let instances: Vec<u32> = usable.iter().copied().filter(|place| *place < self.plan.places).collect();
         if self.ready == 0 && !instances.is_empty() && self.plan.bug == Some(Bug::HeldOnesVanish) {
             self.waiting.clear();
         }
         self.ready = instances.len() as u32;
-        self.calls.list(ctx.steady(), service, &instances);
+        self.calls.list(ctx.steady(), list, &instances);
     }
 
     /// Passes on what the instances have workers for, and hands back what is answered.
@@ -133,10 +133,9 @@ impl Actor<Msg> for Activator {
                 let came = ctx.steady();
                 self.request(Request { from, attempt, asked, came, until: came + left }, ctx);
             }
-            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent.0, ctx),
-            Msg::Endpoints { service, usable } => self.list(service, &usable, ctx),
-            Msg::Cancel { attempt } => {
-                let (attempt, _) = Cancelled::read(attempt);
+            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent, ctx),
+            Msg::Endpoints { list, usable } => self.list(list, &usable, ctx),
+            Msg::Cancel { attempt, .. } => {
                 let is = |request: &Request| request.from == from && request.attempt == attempt;
                 if let Some(place) = self.waiting.iter().position(is)
                     && let Some(request) = self.waiting.remove(place)

@@ -49,9 +49,9 @@ impl Actor<Msg> for Client {
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         self.calls.begin_step(Some(&message));
         match message {
-            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent.0, ctx),
+            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent, ctx),
             Msg::Alive { .. } => self.calls.connected(ctx.steady(), from),
-            Msg::Endpoints { service, usable } => self.calls.list(ctx.steady(), service, &usable),
+            Msg::Endpoints { list, usable } => self.calls.list(ctx.steady(), list, &usable),
             Msg::Split { service, new, share, sticky } => {
                 self.calls.split(service, &Split { new: new.to_vec(), share, sticky });
             }

@@ -12,8 +12,6 @@ use std::hash::{Hash, Hasher};
 use std::sync::Mutex;
 
 /// Something for the readers of a trace. Its hash is empty, so the digest of a run and the model checker do not see it.
-///
-/// If a node acts on a part of it, its holder must hash that part. [`Msg`](crate::message::Msg) does so for [`Spent::NO_CONNECTION`].
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Aside<T>(pub T);
 
@@ -131,25 +129,20 @@ impl fmt::Debug for SpanContext {
 }
 
 /// How long an instance had a request, apart from the calls that it made.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Spent {
-    /// How long the request waited for a worker.
-    pub queued: Span,
-    /// How long the worker took.
-    pub worked: Span,
-}
-
-impl Spent {
-    /// What stands in a reply that no program gave, because the connection was refused or reset. Callers act on it: it tells the
-    /// [kinds of failure](crate::message::Failure) apart that share a status. So it is the one value that changes the hash of a reply.
-    pub const NO_CONNECTION: Self = Self { queued: Span::MAX, worked: Span::MAX };
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Spent {
+    /// The request waited for a worker, and then the worker took its time. No node acts on these lengths.
+    Handled { queued: Aside<Span>, worked: Aside<Span> },
+    /// No program gave the reply, because the connection was refused or reset. This tells the
+    /// [kinds of failure](crate::message::Failure) apart that share a status.
+    ConnectionFailed,
 }
 
 impl fmt::Debug for Spent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if *self == Self::NO_CONNECTION {
-            return f.write_str("no connection");
+        match self {
+            Self::Handled { queued, worked } => write!(f, "{} queued {} worked", queued.0, worked.0),
+            Self::ConnectionFailed => f.write_str("no connection"),
         }
-        write!(f, "{} queued {} worked", self.queued, self.worked)
     }
 }

@@ -55,8 +55,8 @@ use faultlab_core::engine::{Rate, Share, Span, SpanRange};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_report::graph::CallGraph;
 use faultlab_scenario::{
-    AnyPattern, Class, Counter, Gauge, Group, Headline, Latency, Measure, Mistake, Observer, Pattern, Premises,
-    SettingProblem, Tolerance, Tradeoff, read_debug,
+    AnyPattern, Class, Counter, Gauge, Group, Headline, Latency, Measure, Observer, Pattern, Premises, SettingProblem,
+    Tolerance, Tradeoff, read_debug,
 };
 use message::{Msg, Visit};
 use properties::{Nodes, OnCall, Traces};
@@ -209,12 +209,9 @@ impl Pattern for Services {
     ];
     const TIMEOUTS: &'static [&'static str] = &["timeout", "total_timeout", "hedge", "every"];
 
-    fn problems(_: &Config, load: &Load) -> Vec<SettingProblem> {
-        load.problems().into_iter().chain(load.pace_problem()).collect()
-    }
-
-    fn mistakes(config: &Config, load: &Load, latency: Span) -> Vec<Mistake> {
-        config::problems::mistakes(config, load, latency)
+    fn problems_under(config: &Config, load: &Load, latency: Span) -> Vec<SettingProblem> {
+        let of_load = load.problems().into_iter().chain(load.pace_problem());
+        of_load.chain(config::problems::mistakes(config, load, latency)).collect()
     }
 
     fn latency() -> Latency {

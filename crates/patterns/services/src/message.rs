@@ -10,7 +10,7 @@ use faultlab_policy::calling::hashing;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 use std::sync::Arc;
 
 /// The number of an attempt, unique for its caller.
@@ -52,7 +52,7 @@ impl Failure {
 
     /// The kind of a reply; `None` for a success.
     pub fn of(status: Status, spent: Spent) -> Option<Self> {
-        Some(match (status, spent == Spent::NO_CONNECTION) {
+        Some(match (status, spent == Spent::ConnectionFailed) {
             (Status::Ok, _) => return None,
             (Status::Refused, true) => Self::Refused,
             (Status::Refused, false) => Self::Overloaded,
@@ -111,15 +111,26 @@ impl fmt::Debug for Asked {
     }
 }
 
-/// Added to the `service` of [`Msg::Endpoints`], this names the list of the replicas of a database.
-pub(crate) const REPLICAS: u32 = 1 << 31;
+/// A list of usable instances, with the number of its service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum List {
+    /// Those that take any request.
+    Service(u32),
+    /// The replicas of a database, which take reads.
+    Replicas(u32),
+}
 
-/// Added to the `place` of the attempt in [`Msg::Cancel`], this says that no time has run out. Only a service with calls of its own is
-/// told so, which then does not hold their cancellation against those whom it calls.
-pub(crate) const NEEDLESS: u32 = 1 << 31;
+/// Why a caller has cancelled an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Cancelled {
+    /// The time ran out, here or further up.
+    TooLate,
+    /// A hedge has won, another call for the same request has failed, or a caller has crashed; here or further up.
+    Needless,
+}
 
 /// A message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A request. Its caller waits for the time that is `left`: a length, because clocks differ.
     Request {
@@ -139,17 +150,18 @@ pub enum Msg {
         /// How it ended.
         status: Status,
         /// Where the time went, or that the connection has failed.
-        spent: Aside<Spent>,
+        spent: Spent,
     },
     /// The caller no longer needs an answer.
     Cancel {
         /// The number of the request.
         attempt: Attempt,
+        /// A service does not hold a needless cancellation against those whom it calls.
+        why: Cancelled,
     },
     /// A controller tells callers which instances of a service to use.
     Endpoints {
-        /// The service.
-        service: u32,
+        list: List,
         /// Its instances, by their places.
         usable: Arc<[u32]>,
     },
@@ -225,49 +237,18 @@ pub enum Msg {
     Disconnect,
 }
 
-/// The hash covers all that a node acts on. A derived one would not: a reply says in an [`Aside`] that the connection has failed.
-impl Hash for Msg {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        std::mem::discriminant(self).hash(state);
-        // Each field is named, so that the compiler points to a new one.
-        match self {
-            Self::Request { attempt, asked, left, context: _ } => (attempt, asked, left).hash(state),
-            Self::Reply { attempt, status, spent } => {
-                (attempt, status).hash(state);
-                // Other replies add nothing, so runs without a failed connection keep their recorded digests.
-                if spent.0 == Spent::NO_CONNECTION {
-                    true.hash(state);
-                }
-            }
-            Self::Cancel { attempt } => attempt.hash(state),
-            Self::Endpoints { service, usable } => (service, usable).hash(state),
-            Self::Start(version) | Self::Restart(version) => version.hash(state),
-            Self::Stop { drain } => drain.hash(state),
-            Self::Ready { version } => version.hash(state),
-            Self::Measured { busy, ok, failed } => (busy, ok, failed).hash(state),
-            Self::Probe { number } | Self::Alive { number } => number.hash(state),
-            Self::Counted { requests } => requests.hash(state),
-            Self::Heal(talk) => talk.hash(state),
-            Self::Split { service, new, share, sticky } => (service, new, share, sticky).hash(state),
-            Self::Converted { key } => key.hash(state),
-            Self::Report | Self::Gone | Self::Measure | Self::Count => {}
-            Self::Join | Self::Joined | Self::Disconnect => {}
-        }
-    }
-}
-
 impl Msg {
     /// Why a request has failed, if this is a reply that says so.
     pub fn failure(&self) -> Option<Failure> {
         match self {
-            Self::Reply { status, spent, .. } => Failure::of(*status, spent.0),
+            Self::Reply { status, spent, .. } => Failure::of(*status, *spent),
             _ => None,
         }
     }
 
     /// What a caller learns when the connection for an attempt is refused or reset.
     pub(crate) fn no_connection(attempt: Attempt, failure: Failure) -> Self {
-        Self::Reply { attempt, status: failure.status(), spent: Aside(Spent::NO_CONNECTION) }
+        Self::Reply { attempt, status: failure.status(), spent: Spent::ConnectionFailed }
     }
 }
 
@@ -309,26 +290,22 @@ pub enum Timer {
     Break,
     /// A change of the list of instances has taken as long as it takes to reach callers.
     Tell,
-}
-
-/// Programs match on this enum, so it cannot grow. Instances and clients use names of the controller's timers for these.
-impl Timer {
     /// The next request on a shared processor is done, or the work at start-up.
-    pub(crate) const PROCESSOR: Self = Self::Look;
+    Processor,
     /// The next request may leave a leaky bucket.
-    pub(crate) const LEAK: Self = Self::Release;
+    Leak,
     /// A caller tries to connect again.
-    pub(crate) const RECONNECT: Self = Self::Probe;
+    Reconnect,
     /// A queue delivers a message again.
-    pub(crate) const REDELIVER: Self = Self::Repeat;
+    Redeliver,
     /// An instance begins the next request of its own load.
-    pub(crate) const OWN_LOAD: Self = Self::Heal;
+    OwnLoad,
     /// The deadline of a request has passed at the instance that serves it.
-    pub(crate) const DEADLINE: Self = Self::Unanswered;
+    Deadline,
     /// A controller has missed the primary of its database for long enough.
-    pub(crate) const FAILOVER: Self = Self::Break;
-    /// Added to the route of [`Again`](Self::Again): a call may have waited long enough for a connection.
-    pub(crate) const POOL: u32 = 1 << 31;
+    Failover,
+    /// A call on this route may have waited long enough for a connection.
+    Pool(u32),
 }
 
 /// What the outside world asks of a client.

@@ -22,7 +22,7 @@ use super::healing::directory::{Directory, Worker};
 use super::healing::{self, guard, runbook};
 use super::mesh;
 use super::mesh::control::ControlPlane;
-use super::message::Msg;
+use super::message::{List, Msg};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::Cluster;
@@ -327,7 +327,7 @@ impl<'c> Topology<'c> {
             balancer: Some(Balancing::Least),
             ..CallSettings::default()
         };
-        let route = Ways::new(self, 0, Some(service)).route(service, to, table.instances, &settings);
+        let route = Ways::new(self, 0, Some(service)).route(List::Service(service), to, table.instances, &settings);
         Activator::new(plan, table.instances, Calls::new(vec![route]))
     }
 
@@ -406,8 +406,11 @@ impl<'c> Topology<'c> {
         let settings =
             CallSettings { timeout: Some(timeout), balancer: Some(Balancing::First), ..CallSettings::default() };
         let ways = Ways::new(self, 0, None);
-        let routes =
-            plan.to.iter().filter(|_| probe.is_some()).map(|node| ways.route(service, vec![*node], 1, &settings));
+        let routes = plan
+            .to
+            .iter()
+            .filter(|_| probe.is_some())
+            .map(|node| ways.route(List::Service(service), vec![*node], 1, &settings));
         let calls = Calls::new(routes.collect());
         let failover = table.database.as_ref().map(|database| database.failover);
         let rests_after_timeout = table.rests_after_timeout();

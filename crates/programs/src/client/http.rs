@@ -1,17 +1,17 @@
 //! The client for a service with HTTP/1.1, whose requests the scenario names.
 
-use super::super::message::excerpt;
-use super::super::wire::http::{self, Body};
-use super::super::workload::{Function, Kind};
 use super::{Client, Error, Request, Socket, number_or_text, template};
+use crate::message::excerpt;
+use crate::wire::http::{self, Body};
+use crate::workload::{Function, Kind};
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::net::SocketAddrV4;
 
-pub(in super::super) struct Answer {
-    pub(in super::super) status: u16,
-    pub(in super::super) body: String,
+pub(crate) struct Answer {
+    pub(crate) status: u16,
+    pub(crate) body: String,
     closes: bool,
 }
 
@@ -62,7 +62,7 @@ pub(super) async fn ask(client: &mut Client, request: &Request) -> Result<Value,
     }
 }
 
-pub(in super::super) async fn send(
+pub(crate) async fn send(
     socket: &Socket,
     server: SocketAddrV4,
     method: &str,

@@ -1,10 +1,10 @@
 //! The client for Redis and the other servers that speak RESP.
 
-use super::super::command;
-use super::super::message::excerpt;
-use super::super::wire::resp::{self, Reply};
-use super::super::workload::Kind;
 use super::{Client, Error, Request, number_or_text, template};
+use crate::command;
+use crate::message::excerpt;
+use crate::wire::resp::{self, Reply};
+use crate::workload::Kind;
 use serde_json::Value;
 use std::net::SocketAddrV4;
 

@@ -1,10 +1,10 @@
 //! `[config.client]`, and what can be wrong with it.
 
-use super::super::command;
-use super::super::settings::{Config, Load};
-use super::super::workload::Kind;
 use super::{http, result_of, template};
-use faultlab_scenario::{Mistake, help_for};
+use crate::command;
+use crate::settings::{Config, Load};
+use crate::workload::Kind;
+use faultlab_scenario::{SettingProblem, help_for};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -31,7 +31,7 @@ pub(crate) struct Settings {
     pub(super) protocol: Protocol,
     /// The server that all clients ask, such as "n2". Default: c1 asks n0, c2 asks n1, and so on.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(in super::super) server: Option<String>,
+    pub(crate) server: Option<String>,
     /// The port of that server. Default: its `ready`, or else the usual port of the protocol.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) port: Option<u16>,
@@ -84,11 +84,11 @@ fn requests(load: &Load) -> Option<&'static [Shape]> {
     })
 }
 
-fn mistake(keys: &[&str], message: impl Into<String>, help: impl Into<String>) -> Mistake {
-    Mistake::at(["config", "client"].iter().chain(keys).copied(), message, help)
+fn mistake(keys: &[&str], message: impl Into<String>, help: impl Into<String>) -> SettingProblem {
+    SettingProblem::at(["config", "client"].iter().chain(keys).copied(), message, help)
 }
 
-pub(in super::super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
+pub(crate) fn mistakes(config: &Config, load: &Load) -> Vec<SettingProblem> {
     let Some(settings) = config.client.as_ref().filter(|_| !config.is_application()) else { return Vec::new() };
     let mut found = Vec::new();
     if !config.driver.is_empty() {
@@ -129,7 +129,7 @@ pub(in super::super) fn mistakes(config: &Config, load: &Load) -> Vec<Mistake> {
     found
 }
 
-fn in_requests(settings: &Settings, shapes: &[Shape]) -> Vec<Mistake> {
+fn in_requests(settings: &Settings, shapes: &[Shape]) -> Vec<SettingProblem> {
     let mut found = Vec::new();
     let names = || shapes.iter().map(|(name, _)| *name);
     for name in settings.requests.keys().filter(|name| !names().any(|known| known == *name)) {

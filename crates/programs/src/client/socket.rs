@@ -1,7 +1,7 @@
 //! What a client has of its node: the lines of its input and output, a deadline, and one TCP connection at a time.
 
-use super::super::node::lock;
 use super::Error;
+use crate::node::lock;
 use faultlab_core::engine::Span;
 use faultlab_ptrace::{Content, Packet, Step};
 use std::collections::VecDeque;
@@ -58,12 +58,12 @@ impl State {
 
 /// The client and its node share it.
 #[derive(Clone)]
-pub(in super::super) struct Socket(Arc<Mutex<State>>);
+pub(crate) struct Socket(Arc<Mutex<State>>);
 
 /// The side of the node.
 impl Socket {
     /// After a restart the seed is another one, and so the ports are.
-    pub(in super::super) fn new(address: Ipv4Addr, seed: u64) -> Self {
+    pub(crate) fn new(address: Ipv4Addr, seed: u64) -> Self {
         let local = SocketAddrV4::new(address, PORTS.start + (seed % PORTS.len() as u64) as u16);
         let state =
             State { local, connection: None, now: 0, deadline: 0, lines: VecDeque::new(), step: Step::default() };
@@ -114,16 +114,16 @@ impl Socket {
         lock(&self.0).step.output.push(line);
     }
 
-    pub(in super::super) fn log(&self, line: String) {
+    pub(crate) fn log(&self, line: String) {
         lock(&self.0).step.log.push(line);
     }
 
     /// Nanoseconds of the steady clock.
-    pub(in super::super) fn now(&self) -> u64 {
+    pub(crate) fn now(&self) -> u64 {
         lock(&self.0).now
     }
 
-    pub(in super::super) async fn sleep(&self, time: Span) {
+    pub(crate) async fn sleep(&self, time: Span) {
         let end = self.now() + time.as_nanos();
         poll_fn(|_| {
             let mut state = lock(&self.0);
@@ -138,7 +138,7 @@ impl Socket {
     }
 
     /// All waits from now on must end within this time.
-    pub(in super::super) fn allow(&self, time: Span) {
+    pub(crate) fn allow(&self, time: Span) {
         let mut state = lock(&self.0);
         state.deadline = state.now.saturating_add(time.as_nanos());
     }

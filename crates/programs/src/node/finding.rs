@@ -1,9 +1,9 @@
 //! What the end of a log says about why its program has ended.
 
-use super::super::properties::is_statement;
+use crate::properties::is_statement;
 
 /// Stands between the message of a stack trace and what the program wrote after that trace.
-pub(in super::super) const LATER: &str = "; later: ";
+pub(crate) const LATER: &str = "; later: ";
 
 /// How Go, Rust, Node.js, Java and Python begin or end a stack trace.
 const TRACES: [&str; 5] = ["goroutine ", "note: run with `RUST_BACKTRACE", "    at ", "\tat ", "Traceback "];
@@ -12,7 +12,7 @@ const TRACES: [&str; 5] = ["goroutine ", "note: run with `RUST_BACKTRACE", "    
 const FILLERS: [&str; 7] = [" ", "\t", "}", "---", "Node.js v", "note: ", "stack backtrace:"];
 
 /// The last lines of a log, or the message of its last stack trace.
-pub(in super::super) fn finding(log: &[String]) -> Option<String> {
+pub(crate) fn finding(log: &[String]) -> Option<String> {
     let lines: Vec<&str> =
         log.iter().map(String::as_str).filter(|line| !line.trim().is_empty() && !is_statement(line)).collect();
     let Some((message, rest)) = message_of_trace(&lines).and_then(|index| lines[index..].split_first()) else {

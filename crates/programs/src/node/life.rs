@@ -1,12 +1,12 @@
 //! The life of a program on its machine, as a supervisor sees it: when it starts, when it is ready, and what follows its end.
 
-use super::super::disk::Write;
-use super::super::machines::Job;
-use super::super::message::{Directory, Msg, Timer};
-use super::super::segment::Signal;
 use super::lines::SETUP_TIMEOUT;
 use super::session::Boot;
 use super::{Remote, Stop, clocks, usual_role};
+use crate::disk::Write;
+use crate::machines::Job;
+use crate::message::{Directory, Msg, Timer};
+use crate::segment::Signal;
 use faultlab_core::actor::{Context, FaultNews, ProcessFault};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_ptrace::{Event, Step, Trouble};
@@ -20,7 +20,7 @@ const FIRST_BACKOFF: Span = Span::from_millis(100);
 const LONGEST_BACKOFF: Span = Span::from_secs(2);
 
 /// How a program ends that has succeeded.
-pub(in super::super) const SUCCESS: &str = "exit status: 0";
+pub(crate) const SUCCESS: &str = "exit status: 0";
 
 /// The note of a reset whose choice of connections may be misspelt.
 pub(super) const NO_CONNECTION: &str = "has no connection with that `peer` and `port` to reset";
@@ -32,7 +32,7 @@ pub(super) const NO_PROCESS: &str = "has no process to suspend";
 const TERMINATED: &str = "exit status: 143";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(in super::super) enum Phase {
+pub(crate) enum Phase {
     /// For its first start, or for the next.
     #[default]
     Waiting,
@@ -43,36 +43,36 @@ pub(in super::super) enum Phase {
 
 /// Times are nanoseconds of the steady clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(in super::super) struct Life {
-    pub(in super::super) phase: Phase,
+pub(crate) struct Life {
+    pub(crate) phase: Phase,
     /// What its start waits for: other nodes, faults that keep it down, and its timer.
-    pub(in super::super) after: Vec<NodeId>,
+    pub(crate) after: Vec<NodeId>,
     holds: u32,
     is_due: bool,
     launched_at: Option<u64>,
     /// How often it has started again since its machine got power.
-    pub(in super::super) restarts: u32,
+    pub(crate) restarts: u32,
     backoff: Span,
     /// The addresses on which it listens, and whether its log has had the text for `ready`.
     listens: Vec<SocketAddrV4>,
     has_said_ready: bool,
-    pub(in super::super) is_ready: bool,
-    pub(in super::super) was_ever_ready: bool,
+    pub(crate) is_ready: bool,
+    pub(crate) was_ever_ready: bool,
     /// Since when it has been started, perhaps several times, without getting ready.
-    pub(in super::super) unready_since: Option<u64>,
+    pub(crate) unready_since: Option<u64>,
     /// Whether a fault has given it a reason to end.
     is_excused: bool,
     has_disk_error: bool,
     /// If it has got `SIGTERM`: when its grace is over, and whether it was killed for not ending by then.
     end_of_grace: Option<u64>,
-    pub(in super::super) is_overdue: bool,
+    pub(crate) is_overdue: bool,
     /// Whether it has died of that signal, or of a fault, and so has no exit status of its own.
-    pub(in super::super) was_cut_short: bool,
+    pub(crate) was_cut_short: bool,
     /// For the final check: whether a service was not ready at its time, and whether it has waited for that one to settle.
     pub(super) has_waited: bool,
     has_settled: bool,
     /// Its ends without such a reason.
-    pub(in super::super) exits: Vec<Exit>,
+    pub(crate) exits: Vec<Exit>,
     /// The faults `suspend` that have met this process and still last, by their index in the plan.
     suspensions: Vec<usize>,
     /// Whether a fault has kept it from running during its present time to get ready.
@@ -81,9 +81,9 @@ pub(in super::super) struct Life {
 
 /// When and how a program has ended, and how long it had run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) struct Exit {
-    pub(in super::super) at: u64,
-    pub(in super::super) how: String,
+pub(crate) struct Exit {
+    pub(crate) at: u64,
+    pub(crate) how: String,
     lived: u64,
 }
 
@@ -95,7 +95,7 @@ impl Life {
         self.unready_since = None;
     }
 
-    pub(in super::super) fn has_begun(&self) -> bool {
+    pub(crate) fn has_begun(&self) -> bool {
         self.launched_at.is_some()
     }
 
@@ -108,12 +108,12 @@ impl Life {
     }
 
     /// The exits with a failure.
-    pub(in super::super) fn failures(&self) -> impl Iterator<Item = &Exit> {
+    pub(crate) fn failures(&self) -> impl Iterator<Item = &Exit> {
         self.exits.iter().filter(|exit| exit.how != SUCCESS)
     }
 
     /// Whether these failures are behind it: its job is done, or it has run twice as long as before any of them.
-    pub(in super::super) fn has_outlived(&self, failures: &[&Exit], now: u64) -> bool {
+    pub(crate) fn has_outlived(&self, failures: &[&Exit], now: u64) -> bool {
         match self.phase {
             Phase::Waiting => false,
             Phase::Running => failures.iter().all(|exit| self.lived(now) / 2 > exit.lived),
@@ -252,7 +252,7 @@ impl Remote {
     }
 
     /// Why the run must stop if the program is not ready after this time, or at the end.
-    pub(in super::super) fn unready(&self, timeout: Option<Span>) -> Option<Stop> {
+    pub(crate) fn unready(&self, timeout: Option<Span>) -> Option<Stop> {
         if self.job.speaks_json() {
             return self.awaited.map(|(kind, _)| Stop::silent(kind, timeout));
         }
@@ -330,8 +330,7 @@ impl Remote {
             self.seat.note(self.node, clocks(ctx), &|_| note.into());
             self.life.is_excused = true;
             self.life.was_cut_short = true;
-            // In the runs of older tapes a kill reset all connections.
-            let resets = self.seat.session().tape.version() < 3;
+            let resets = self.seat.session().tape.rules().kill_resets;
             if !resets && let Some(step) = self.seat.step(self.node, clocks(ctx), None, vec![Event::Kill]) {
                 self.use_machine(&step, ctx);
             }

@@ -1,8 +1,8 @@
 //! A program that speaks Maelstrom's protocol: messages become lines, and lines become messages.
 
-use super::super::SERVER_MESSAGES;
-use super::super::message::{Msg, OPERATOR, Timer, surplus};
 use super::{Remote, Stop};
+use crate::SERVER_MESSAGES;
+use crate::message::{Msg, OPERATOR, Timer, surplus};
 use faultlab_core::actor::{Context, Protocol};
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_history::history::Datum;

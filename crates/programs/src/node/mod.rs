@@ -15,6 +15,7 @@ mod damage;
 mod finding;
 mod life;
 mod lines;
+mod migrate;
 mod session;
 pub(super) mod setup;
 mod stop;
@@ -193,7 +194,7 @@ impl Remote {
         }
         for packet in &step.packets {
             // In the runs of old tapes a reset could overtake the bytes before it.
-            if packet.content == Content::Reset && !self.seat.session().tape.is_former() {
+            if packet.content == Content::Reset && !self.seat.session().tape.rules().is_version_1 {
                 self.transport.abort((packet.from, packet.to), ctx);
             } else {
                 self.transport.send(packet, ctx);
@@ -275,7 +276,7 @@ impl Actor<Msg> for Remote {
 
     /// In the runs of old tapes a failing disk stopped the node.
     fn keeps_files(&self) -> bool {
-        !self.seat.session().tape.is_former()
+        !self.seat.session().tape.rules().is_version_1
     }
 
     fn role(&self) -> &'static str {

@@ -1,12 +1,12 @@
 //! The programs of one world. The first world of a run starts them and records the tape. Every later world replays it.
 
-use super::super::machines::{Job, Machines};
-use super::super::settings::{Config, FileSystem, Load};
-use super::super::{client, consent, store};
 use super::finding::finding;
 use super::setup;
 use super::stop::{Cause, Stop};
 use super::tape::{Entry, Tape, lock};
+use crate::machines::{Job, Machines};
+use crate::settings::{Config, FileSystem, Load};
+use crate::{client, consent, store};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::survival::OnCrash;
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -20,8 +20,8 @@ use std::sync::{Arc, Mutex, OnceLock};
 type Started = Result<Box<dyn Program>, Box<Step>>;
 
 /// How the note of a restart begins, and how it does if a power failure took something back.
-pub(in super::super) const STARTS_AGAIN: &str = "starts again";
-pub(in super::super) const LOST: &str = "starts again, and has lost in the power failure";
+pub(crate) const STARTS_AGAIN: &str = "starts again";
+pub(crate) const LOST: &str = "starts again, and has lost in the power failure";
 
 /// How the note begins that lets a run go on beyond its `duration`.
 const GOES_ON: &str = "keeps the run going, since it ";
@@ -30,28 +30,28 @@ const GOES_ON: &str = "keeps the run going, since it ";
 const NAMED: usize = 6;
 
 /// What the programs of a run need to know of its scenario.
-pub(in super::super) struct Plan {
+pub(crate) struct Plan {
     /// The name under which the scenario was loaded.
-    pub(in super::super) origin: String,
-    pub(in super::super) config: Config,
-    pub(in super::super) load: Load,
-    pub(in super::super) machines: Machines,
-    pub(in super::super) file_system: FileSystem,
-    pub(in super::super) on_crash: OnCrash,
-    pub(in super::super) duration: Span,
+    pub(crate) origin: String,
+    pub(crate) config: Config,
+    pub(crate) load: Load,
+    pub(crate) machines: Machines,
+    pub(crate) file_system: FileSystem,
+    pub(crate) on_crash: OnCrash,
+    pub(crate) duration: Span,
     /// When random faults end, when all faults have ended, and when the final check begins, if there is one.
-    pub(in super::super) until: Span,
-    pub(in super::super) calm_at: Span,
-    pub(in super::super) finally_at: Option<Span>,
-    pub(in super::super) has_endless_fault: bool,
+    pub(crate) until: Span,
+    pub(crate) calm_at: Span,
+    pub(crate) finally_at: Option<Span>,
+    pub(crate) has_endless_fault: bool,
     /// Whether the file lists its operations, so that no others may be drawn.
-    pub(in super::super) has_operations: bool,
+    pub(crate) has_operations: bool,
     /// Whether a fault waits for a line of a log.
-    pub(in super::super) awaits_logs: bool,
+    pub(crate) awaits_logs: bool,
     /// The properties that the file expects to break.
-    pub(in super::super) violates: Vec<String>,
+    pub(crate) violates: Vec<String>,
     /// Whether the file says that what the simulation refuses does not matter.
-    pub(in super::super) accepts_refusals: bool,
+    pub(crate) accepts_refusals: bool,
 }
 
 /// How runtimes word the errors of calls that are refused without a doubt, because most programs only try them and then do without.
@@ -72,9 +72,9 @@ pub(super) enum Boot {
     Again,
 }
 
-pub(in super::super) struct Session {
-    pub(in super::super) plan: Arc<Plan>,
-    pub(in super::super) tape: Arc<Tape>,
+pub(crate) struct Session {
+    pub(crate) plan: Arc<Plan>,
+    pub(crate) tape: Arc<Tape>,
     is_recording: bool,
     steps: AtomicUsize,
     folders: Mutex<OrderedMap<NodeId, Folder>>,
@@ -86,7 +86,7 @@ pub(in super::super) struct Session {
 }
 
 impl Session {
-    pub(in super::super) fn new(plan: Arc<Plan>, tape: Arc<Tape>) -> Self {
+    pub(crate) fn new(plan: Arc<Plan>, tape: Arc<Tape>) -> Self {
         tape.plan.get_or_init(|| plan.clone());
         Self {
             plan,
@@ -101,43 +101,42 @@ impl Session {
     }
 
     /// How many steps the programs have made.
-    pub(in super::super) fn steps(&self) -> usize {
+    pub(crate) fn steps(&self) -> usize {
         self.steps.load(Ordering::Relaxed)
     }
 
     /// Notes the time of the steps that were made since the last call.
-    pub(in super::super) fn stamp(&self, now: Time) {
+    pub(crate) fn stamp(&self, now: Time) {
         let mut times = lock(&self.tape.times);
         let known = times.len();
         times.resize(self.steps().max(known), now);
     }
 
-    /// How long a server has to get ready. Tapes before version 3 were recorded under a shorter default.
-    pub(in super::super) fn ready_within(&self) -> Span {
+    /// How long a server has to get ready.
+    pub(crate) fn ready_within(&self) -> Span {
         let time = self.plan.config.ready_within;
-        if self.tape.version() < 3 && time == Config::default().ready_within { Span::from_secs(10) } else { time }
+        self.tape.rules().ready_within.filter(|_| time == Config::default().ready_within).unwrap_or(time)
     }
 
     /// A connection has repeated a segment in vain, and will try again at `next`. After the faults, that attempt gets through.
     pub(super) fn note_backoff(&self, now: u64, next: u64) {
-        if now <= self.plan.calm_at.as_nanos() && next > self.plan.calm_at.as_nanos() && self.tape.version() >= 3 {
+        if now <= self.plan.calm_at.as_nanos()
+            && next > self.plan.calm_at.as_nanos()
+            && !self.tape.rules().ignores_backoff
+        {
             self.resent_at.fetch_max(next, Ordering::Relaxed);
         }
     }
 
     /// How much longer a check at rest must wait, if the servers get `settle` from the moment when TCP has caught up.
-    pub(in super::super) fn wait_for_tcp(&self, now: u64, settle: Span) -> Option<Span> {
+    pub(crate) fn wait_for_tcp(&self, now: u64, settle: Span) -> Option<Span> {
         let resent_at = Some(self.resent_at.load(Ordering::Relaxed)).filter(|at| *at > 0)?;
         (resent_at + settle.as_nanos()).checked_sub(now).filter(|wait| *wait > 0).map(Span::from_nanos)
     }
 
     /// What an `awaited` node lacks, if the run goes on for one. That depends on the tape so far, and a replay has more of it than the
     /// recording had. So the answer is put on the tape too.
-    pub(in super::super) fn goes_on(
-        &self,
-        now: Time,
-        awaited: &dyn Fn() -> Option<(NodeId, &'static str)>,
-    ) -> Option<String> {
+    pub(crate) fn goes_on(&self, now: Time, awaited: &dyn Fn() -> Option<(NodeId, &'static str)>) -> Option<String> {
         if self.is_recording {
             let (node, lack) = awaited()?;
             let clocks = Clocks { steady: now.as_nanos(), wall: now.as_nanos() };
@@ -153,7 +152,7 @@ impl Session {
     }
 
     /// A machine has lost its power. Until now its kernel could write changes back.
-    pub(in super::super) fn power_off(&self, node: NodeId, now: Time) {
+    pub(crate) fn power_off(&self, node: NodeId, now: Time) {
         if let Some(folder) = lock(&self.folders).get(&node) {
             // If the files cannot be read, the next start reports that.
             let _ = folder.advance_to(now.as_nanos());
@@ -161,7 +160,7 @@ impl Session {
     }
 
     /// Stops all programs because of one. They run the same code, so each would take as long to fail in the same way.
-    pub(in super::super) fn stop(&self, node: NodeId, stop: Stop) {
+    pub(crate) fn stop(&self, node: NodeId, stop: Stop) {
         let (tape, steps) = (&self.tape, self.steps());
         let explained = || {
             let mut stop = stop.at(tape.name(node), tape.last_lines(node, steps), &tape.last_words(node, steps));
@@ -176,7 +175,7 @@ impl Session {
     }
 
     /// Why the failure of a node's program may be due to the simulation.
-    pub(in super::super) fn excuse(&self, node: NodeId) -> Option<String> {
+    pub(crate) fn excuse(&self, node: NodeId) -> Option<String> {
         let last_words = finding(&self.tape.last_words(node, self.steps())).unwrap_or_default().to_lowercase();
         let is_unsupported = UNSUPPORTED.iter().any(|error| last_words.contains(error));
         let need = is_unsupported.then(|| "it needs something that is not simulated, such as IPv6 or io_uring".into());
@@ -184,7 +183,7 @@ impl Session {
         cause.filter(|_| !self.plan.accepts_refusals).map(|cause| format!("that may be because {cause}"))
     }
 
-    pub(in super::super) fn stopped(&self) -> Option<&Stop> {
+    pub(crate) fn stopped(&self) -> Option<&Stop> {
         self.stopped.get()
     }
 
@@ -238,7 +237,7 @@ impl Session {
 
 /// An actor's handle to its program. It is not part of the actor's state: all seats are equal.
 #[derive(Clone, Default)]
-pub(in super::super) struct Seat {
+pub(crate) struct Seat {
     /// The actor's pristine copy has none, so a crash drops the program, which kills it.
     program: Option<Arc<Mutex<Started>>>,
     /// Its steps since the actor's last input began.
@@ -248,11 +247,11 @@ pub(in super::super) struct Seat {
 }
 
 impl Seat {
-    pub(in super::super) fn attach(&self, session: Session) {
+    pub(crate) fn attach(&self, session: Session) {
         self.session.get_or_init(|| session);
     }
 
-    pub(in super::super) fn session(&self) -> &Session {
+    pub(crate) fn session(&self) -> &Session {
         self.session.get().expect("a scenario attaches a session to each of its worlds")
     }
 
@@ -303,7 +302,7 @@ impl Seat {
     /// Puts on the tape what the machine does besides. `deed` does it, with the real folder if there is one, and returns its words.
     pub(super) fn note(&self, node: NodeId, clocks: Clocks, deed: &dyn Fn(Option<&Folder>) -> String) {
         let session = self.session();
-        if session.tape.is_former() {
+        if session.tape.rules().is_version_1 {
             return;
         }
         session.next(Entry::new(node, clocks, None, Vec::new()), |_| {

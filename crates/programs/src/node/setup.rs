@@ -2,10 +2,10 @@
 //!
 //! A setup runs in simulated time too, so it leaves the same bytes each time. It runs once in a process, and each run copies its folder.
 
-use super::super::consent;
-use super::super::machines::Start;
 use super::session::Plan;
 use super::tape::lock;
+use crate::consent;
+use crate::machines::Start;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_ptrace::{Clocks, DiskRequest, Event, Folder, Launch, Notice, Step, Trouble};
 use std::sync::Mutex;
@@ -14,10 +14,10 @@ use std::sync::Mutex;
 const LONGEST: Span = Span::from_secs(600);
 
 /// Why such a setup fails.
-pub(in super::super) const ENDLESS: &str = "it does not end";
+pub(crate) const ENDLESS: &str = "it does not end";
 
 /// A setup may take so many times as much real time as a step.
-pub(in super::super) const PATIENCE: u32 = 12;
+pub(crate) const PATIENCE: u32 = 12;
 
 /// All on which the result of a setup depends: its seed, command, user and files. Those in its command count by when they were changed.
 #[allow(clippy::disallowed_types, reason = "the time of a file only decides whether a setup runs again")]
@@ -41,7 +41,7 @@ pub(super) fn fail(trouble: Trouble) -> Box<Step> {
 }
 
 /// A new folder for a node. If its setup fails, the error has the trouble and the log.
-pub(in super::super) fn new_folder(plan: &Plan, node: NodeId, start: &Start) -> Result<Folder, Box<Step>> {
+pub(crate) fn new_folder(plan: &Plan, node: NodeId, start: &Start) -> Result<Folder, Box<Step>> {
     let copy = prepared(plan, node, start, |it| it.folder.copy())?;
     copy.unwrap_or_else(|| with_files(start)).map_err(fail)
 }

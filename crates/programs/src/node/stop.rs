@@ -1,8 +1,8 @@
 //! Why the programs of a run were stopped, and what their author can do about it.
 
-use super::super::machines::Job;
-use super::super::message::excerpt;
 use super::finding::finding;
+use crate::machines::Job;
+use crate::message::excerpt;
 use faultlab_core::engine::Span;
 use faultlab_ptrace::Trouble;
 use std::net::SocketAddrV4;
@@ -28,7 +28,7 @@ pub struct Stop {
     pub log: Vec<String>,
 }
 
-pub(in super::super) const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must stay in the foreground, a job needs `once = true`, one that is meant to exit and restart needs `may_exit = true`, and one that refuses to run as root needs a `user`";
+pub(crate) const SERVICE_HAS_ENDED: &str = "look for the cause in its log; a service must stay in the foreground, a job needs `once = true`, one that is meant to exit and restart needs `may_exit = true`, and one that refuses to run as root needs a `user`";
 
 impl Stop {
     fn new(cause: Cause, message: String, help: &'static str) -> Self {
@@ -36,14 +36,14 @@ impl Stop {
     }
 
     /// The same with the node's name and the end of its log. A program that has ended has usually said why in its `last_words`.
-    pub(in super::super) fn at(self, name: String, log: Vec<String>, last_words: &[String]) -> Self {
+    pub(crate) fn at(self, name: String, log: Vec<String>, last_words: &[String]) -> Self {
         let log = if self.cause == Cause::Diverged { Vec::new() } else { log };
         let has_ended = self.cause == Cause::Down && self.message.starts_with("ended ");
         let why = finding(last_words).filter(|_| has_ended).map(|lines| format!(": {lines}")).unwrap_or_default();
         Self { message: format!("{name} {}{why}", self.message), log, ..self }
     }
 
-    pub(in super::super) fn of(trouble: &Trouble, job: Job, is_told: bool) -> Self {
+    pub(crate) fn of(trouble: &Trouble, job: Job, is_told: bool) -> Self {
         let help = match trouble {
             Trouble::Ended(_) if job.is_service() => SERVICE_HAS_ENDED,
             Trouble::Ended(_) if job == Job::Server => {
@@ -80,7 +80,7 @@ impl Stop {
     }
 
     /// A service has ended so often, the last time in this way.
-    pub(in super::super) fn crash_loop(times: usize, how: &str) -> Self {
+    pub(crate) fn crash_loop(times: usize, how: &str) -> Self {
         let times = if times == 1 { String::new() } else { format!(" {times} times") };
         Self::new(Cause::Down, format!("ended by itself{times} ({how})"), SERVICE_HAS_ENDED)
     }
@@ -124,7 +124,7 @@ impl Stop {
     }
 
     /// A request of the operator got no answer within its timeout, or else until the run ended.
-    pub(in super::super) fn silent(request: &str, timeout: Option<Span>) -> Self {
+    pub(crate) fn silent(request: &str, timeout: Option<Span>) -> Self {
         let help = "answer it, end the line with a newline, and flush standard output";
         match timeout {
             Some(timeout) => Self::new(Cause::Down, format!("did not answer `{request}` within {timeout}"), help),
@@ -133,7 +133,7 @@ impl Stop {
     }
 
     /// The servers sent more than `limit` messages in a second.
-    pub(in super::super) fn storm(limit: &str, commonest: &str) -> Self {
+    pub(crate) fn storm(limit: &str, commonest: &str) -> Self {
         let message = format!("is in a storm of more than {limit} messages in one simulated second; {commonest}");
         let help = "look for messages that are answered or forwarded for ever, or raise `max_messages` in [config]";
         Self::new(Cause::Limit, message, help)

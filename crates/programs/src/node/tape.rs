@@ -1,14 +1,15 @@
 //! What the programs of a run read and wrote, step by step. As a file it has one JSON object for each step.
 //!
-//! The first step has the version of the format. Version 1 has none; its runs had other rules for disk faults, which a replay keeps.
+//! The first step has the version of the format. Version 1 has none. `migrate` has the rules of each.
 
-use super::super::message::excerpt;
-use super::super::wire;
 use super::damage;
 use super::finding::is_fatal;
 use super::life::{NO_CONNECTION, NO_PROCESS};
+use super::migrate::{Rules, VERSION};
 use super::session::{Plan, STARTS_AGAIN};
 use super::stop::Stop;
+use crate::message::excerpt;
+use crate::wire;
 use faultlab_core::actor::Cue;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_ptrace::{Clocks, Content, DiskRequest, Event, Notice, Packet, Step};
@@ -19,22 +20,20 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-const VERSION: u32 = 3;
-
 /// How many lines of a node's log explain a stop.
 const LAST_LINES: usize = 32;
 
 #[derive(Deserialize, Serialize)]
-pub(in super::super) struct Entry {
+pub(crate) struct Entry {
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<u32>,
-    pub(in super::super) node: u32,
+    pub(crate) node: u32,
     pub(super) clocks: Clocks,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(in super::super) input: Option<String>,
+    pub(crate) input: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(in super::super) events: Vec<Event>,
-    pub(in super::super) step: Arc<Step>,
+    pub(crate) events: Vec<Event>,
+    pub(crate) step: Arc<Step>,
 }
 
 impl Entry {
@@ -44,7 +43,7 @@ impl Entry {
     }
 
     /// For how long the program has set its next timer.
-    pub(in super::super) fn wait(&self) -> Option<Span> {
+    pub(crate) fn wait(&self) -> Option<Span> {
         self.step.wake?.checked_sub(self.clocks.steady).map(Span::from_nanos)
     }
 
@@ -73,7 +72,7 @@ impl Entry {
 }
 
 /// Reads a request to a disk, such as `write 5 bytes at 0 of FILE`, `rename FILE to FILE` or `truncate FILE to 5 bytes`.
-pub(in super::super) fn call_and_files(text: &str) -> (&str, Vec<&str>) {
+pub(crate) fn call_and_files(text: &str) -> (&str, Vec<&str>) {
     let (call, rest) = text.split_once(' ').unwrap_or_default();
     let files = if call == "write" { rest.split_once(" of ").unwrap_or_default().1 } else { rest };
     (call, files.split(" to ").take(if call == "rename" { 2 } else { 1 }).collect())
@@ -92,15 +91,15 @@ pub struct Tape {
     pub(super) plan: OnceLock<Arc<Plan>>,
     pub(super) stop: OnceLock<Stop>,
     /// How far the run has come: in events, and in words.
-    pub(in super::super) progress: Mutex<(u64, String)>,
+    pub(crate) progress: Mutex<(u64, String)>,
 }
 
-pub(in super::super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The last lines of a log.
-pub(in super::super) fn last_of<'a>(log: impl DoubleEndedIterator<Item = &'a String>) -> Vec<String> {
+pub(crate) fn last_of<'a>(log: impl DoubleEndedIterator<Item = &'a String>) -> Vec<String> {
     let mut log = log.rev();
     let mut last: Vec<String> = log.by_ref().take(LAST_LINES).map(|line| excerpt(line)).collect();
     // Go may print the stacks of many goroutines behind its message.
@@ -118,7 +117,7 @@ impl Tape {
     }
 
     /// Takes the steps of a whole run of the same scenario, unless it has its own.
-    pub(in super::super) fn adopt(&self, other: &Self) {
+    pub(crate) fn adopt(&self, other: &Self) {
         let mut entries = lock(&self.entries);
         if self.claim() {
             entries.clone_from(&lock(&other.entries));
@@ -130,14 +129,13 @@ impl Tape {
         self.version.get().is_some()
     }
 
-    /// The version under whose rules it was recorded.
-    pub(in super::super) fn version(&self) -> u32 {
-        self.version.get().copied().unwrap_or(VERSION)
+    /// The rules under which it was recorded.
+    pub(crate) fn rules(&self) -> Rules {
+        Rules::of(self.version())
     }
 
-    /// Whether it was read from a file of version 1.
-    pub(in super::super) fn is_former(&self) -> bool {
-        self.version() == 1
+    fn version(&self) -> u32 {
+        self.version.get().copied().unwrap_or(VERSION)
     }
 
     pub(super) fn record(&self, mut entry: Entry) -> Arc<Entry> {
@@ -158,25 +156,25 @@ impl Tape {
         lock(&self.entries).get(index).filter(is_same).cloned()
     }
 
-    pub(in super::super) fn entries(&self, indexes: Range<usize>) -> Vec<Arc<Entry>> {
+    pub(crate) fn entries(&self, indexes: Range<usize>) -> Vec<Arc<Entry>> {
         lock(&self.entries).iter().skip(indexes.start).take(indexes.len()).cloned().collect()
     }
 
     /// The steps that a run has made, each with its time.
-    pub(in super::super) fn timed(&self) -> Vec<(Time, Arc<Entry>)> {
+    pub(crate) fn timed(&self) -> Vec<(Time, Arc<Entry>)> {
         let times = lock(&self.times).clone();
         times.into_iter().zip(lock(&self.entries).iter().cloned()).collect()
     }
 
-    pub(in super::super) fn plan(&self) -> Option<&Plan> {
+    pub(crate) fn plan(&self) -> Option<&Plan> {
         self.plan.get().map(|plan| &**plan)
     }
 
-    pub(in super::super) fn set_faults(&self, faults: Vec<(Time, String)>) {
+    pub(crate) fn set_faults(&self, faults: Vec<(Time, String)>) {
         self.faults.get_or_init(|| faults);
     }
 
-    pub(in super::super) fn faults(&self) -> Vec<(Time, String)> {
+    pub(crate) fn faults(&self) -> Vec<(Time, String)> {
         self.faults.get().cloned().unwrap_or_default()
     }
 
@@ -186,12 +184,12 @@ impl Tape {
     }
 
     /// Those of a node among so many steps of the run.
-    pub(in super::super) fn entries_of(&self, node: NodeId, steps: usize) -> Vec<Arc<Entry>> {
+    pub(crate) fn entries_of(&self, node: NodeId, steps: usize) -> Vec<Arc<Entry>> {
         lock(&self.entries).iter().take(steps).filter(|entry| entry.node == node.0).cloned().collect()
     }
 
     /// Gives `read` the lines of a node's log after so many steps of the run. The last may lack its end.
-    pub(in super::super) fn read_log<T>(&self, node: NodeId, steps: usize, read: impl FnOnce(&[&str]) -> T) -> T {
+    pub(crate) fn read_log<T>(&self, node: NodeId, steps: usize, read: impl FnOnce(&[&str]) -> T) -> T {
         let own = self.entries_of(node, steps);
         let last_whole = own.iter().rposition(|entry| !entry.step.log.is_empty()).unwrap_or(0);
         let unfinished: String = own[last_whole..].iter().map(|entry| entry.step.unfinished_log.as_str()).collect();
@@ -200,12 +198,12 @@ impl Tape {
     }
 
     /// The last whole lines of that log.
-    pub(in super::super) fn last_lines(&self, node: NodeId, steps: usize) -> Vec<String> {
+    pub(crate) fn last_lines(&self, node: NodeId, steps: usize) -> Vec<String> {
         last_of(self.entries_of(node, steps).iter().flat_map(|entry| &entry.step.log))
     }
 
     /// The same for the last of its programs that has ended. Those before and after it had other things to say.
-    pub(in super::super) fn last_words(&self, node: NodeId, steps: usize) -> Vec<String> {
+    pub(crate) fn last_words(&self, node: NodeId, steps: usize) -> Vec<String> {
         let entries = self.entries_of(node, steps);
         let own: Vec<&Step> = entries.iter().map(|entry| &*entry.step).collect();
         let Some(end) = own.iter().rposition(|step| step.trouble.is_some()) else { return Vec::new() };
@@ -220,11 +218,7 @@ impl Tape {
     }
 
     /// The first node that logged such a line, and up to `most` lines of its log from there on.
-    pub(in super::super) fn log_from(
-        &self,
-        is_first: &dyn Fn(&str) -> bool,
-        most: usize,
-    ) -> Option<(NodeId, Vec<String>)> {
+    pub(crate) fn log_from(&self, is_first: &dyn Fn(&str) -> bool, most: usize) -> Option<(NodeId, Vec<String>)> {
         let entries = lock(&self.entries);
         let node = entries.iter().find(|entry| entry.step.log.iter().any(|line| is_first(line)))?.node;
         let log = entries.iter().filter(|entry| entry.node == node).flat_map(|entry| &entry.step.log);
@@ -232,22 +226,22 @@ impl Tape {
     }
 
     /// Whether a program has opened this file of `[config.files]`.
-    pub(in super::super) fn has_opened(&self, name: &String) -> bool {
+    pub(crate) fn has_opened(&self, name: &String) -> bool {
         lock(&self.entries).iter().any(|entry| entry.step.opened.contains(name))
     }
 
     /// Where the simulation differed from Linux in a way that may hide or cause a finding, within so many steps.
-    pub(in super::super) fn doubts(&self, steps: usize) -> Vec<String> {
+    pub(crate) fn doubts(&self, steps: usize) -> Vec<String> {
         self.notices(steps, |step| step.notices.iter().filter_map(Notice::doubt).collect())
     }
 
     /// The remarks, which cannot change what the verdict means.
-    pub(in super::super) fn remarks(&self) -> Vec<String> {
+    pub(crate) fn remarks(&self) -> Vec<String> {
         self.notices(usize::MAX, |step| step.notices.iter().filter_map(Notice::remark).collect())
     }
 
     /// The faults of processes that have found nothing to strike.
-    pub(in super::super) fn missed_faults(&self) -> Vec<String> {
+    pub(crate) fn missed_faults(&self) -> Vec<String> {
         self.notices(usize::MAX, |step| {
             let is_miss = |note: &&str| note.starts_with(damage::NO_FILE) || [NO_CONNECTION, NO_PROCESS].contains(note);
             step.notes.iter().map(String::as_str).filter(is_miss).collect()
@@ -277,7 +271,7 @@ impl Tape {
     }
 
     /// Takes the steps of a file in place of a recording.
-    pub(in super::super) fn read(&self, file: &mut dyn io::Read) -> serde_json::Result<()> {
+    pub(crate) fn read(&self, file: &mut dyn io::Read) -> serde_json::Result<()> {
         let entries: Vec<Arc<Entry>> =
             serde_json::Deserializer::from_reader(file).into_iter().collect::<Result<_, _>>()?;
         let version = entries.first().and_then(|first| first.version).unwrap_or(1);
@@ -306,7 +300,7 @@ impl Tape {
         out.flush()
     }
 
-    pub(in super::super) fn name(&self, node: NodeId) -> String {
+    pub(crate) fn name(&self, node: NodeId) -> String {
         let machine = self.plan().and_then(|plan| plan.machines.iter().find(|(other, _)| *other == node));
         machine.map_or_else(|| format!("n{}", node.0), |(_, machine)| machine.name.clone())
     }
@@ -330,7 +324,7 @@ mod tests {
         assert!(!tape.claim(), "a tape that was read records nothing");
         let clocks = Clocks { steady: 5, wall: 7 };
         let events = [Event::Synced(3)];
-        assert!(tape.is_former());
+        assert!(tape.rules().is_version_1);
         let replay = |index, node, clocks, input: Option<&str>, events: &[Event]| {
             tape.replay(index, &Entry::new(NodeId(node), clocks, input.map(String::from), events.into()))
         };

@@ -1,16 +1,16 @@
 //! Records what clients saw, and has it judged by the same judges as `faultlab judge`.
 
-use super::super::message::{Directory, Msg};
-use super::super::settings::Load;
-use super::super::workload::{Answer, Audience, Client, Event, Kind};
 use super::recovery::{self, Served};
 use super::wording::{self, STRICTER};
-use super::{Failed, evidence, measures, origins, seat, untested};
-use faultlab_check::{Doubt, Findings, Monitor, Property, Remark, Verdict};
+use super::{evidence, measures, origins, seat, untested};
+use crate::message::{Directory, Msg};
+use crate::settings::Load;
+use crate::workload::{Answer, Audience, Client, Event, Kind};
+use faultlab_check::{Doubt, FailedHistory, Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
-use faultlab_core::sim::{Attachment, World};
+use faultlab_core::sim::World;
 use faultlab_history::history::{BadHistory, Datum, History, Recorder};
 use faultlab_history::judgement::{Judgement, Request, Subject};
 use faultlab_history::workloads::{echo, final_sum, growing_set, job_queue, leased_lock, log, unique_ids};
@@ -79,7 +79,7 @@ fn promise(kind: Kind) -> (Property, &'static str) {
     }
 }
 
-pub(in super::super) struct Answers {
+pub(crate) struct Answers {
     directory: Directory,
     kind: Kind,
     levels: Vec<Request>,
@@ -90,14 +90,14 @@ pub(in super::super) struct Answers {
 }
 
 impl Answers {
-    pub(in super::super) fn new(directory: Directory, load: &Load) -> Self {
+    pub(crate) fn new(directory: Directory, load: &Load) -> Self {
         let levels = load.isolation.iter().filter_map(|name| Request::default().with_level(name)).collect();
         let recorder = Recorder::named(promise(load.kind).1);
         Self { directory, kind: load.kind, levels, recorder, recorded: OrderedMap::new(), served: Served::default() }
     }
 
     /// The property of each workload.
-    pub(in super::super) const PROMISES: [Property; 9] =
+    pub(crate) const PROMISES: [Property; 9] =
         [ECHOED, UNIQUE, COMPLETE, SUMMED, LINEARIZABLE, ISOLATED, ORDERED, EXCLUSIVE, DELIVERED];
 
     fn audience(&self) -> Audience {
@@ -173,8 +173,8 @@ impl Answers {
             // The last reads are the witness of the other workloads.
             if !self.kind.has_last_reads() {
                 let (model, levels) = (promise(self.kind).1, self.levels.clone());
-                let failed = Failed { property: claim.name, model, levels, history: history.clone() };
-                findings.attach(Attachment::new(failed));
+                let failed = FailedHistory { property: claim.name, model, levels, history: history.clone() };
+                findings.observations().failed_history = Some(failed);
             }
             return findings.violated(&claim, wording::failure(self.kind, history, &judgement, self.audience()));
         }

@@ -1,14 +1,14 @@
 //! The verdict of an application's test: its exit status, its final check, its history, and whether it has shown anything at all.
 
-use super::super::application::Test;
-use super::super::machines::Job;
-use super::super::message::{Msg, excerpt};
-use super::super::node::{Phase, Remote, Session, finding};
 use super::evidence::{never_succeeded, one_sided};
 use super::operations::history;
 use super::requests::Requests;
 use super::statements::Statements;
 use super::{blame, runners, seat, untested};
+use crate::application::Test;
+use crate::machines::Job;
+use crate::message::{Msg, excerpt};
+use crate::node::{Phase, Remote, Session, finding};
 use faultlab_check::{Doubt, Findings, Monitor, Property, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
@@ -35,7 +35,7 @@ pub(super) const FITS: Property = Property::at_end(
     "What clients saw must be what the model could have answered.",
 );
 
-pub(in super::super) struct Application {
+pub(crate) struct Application {
     test: Test,
     statements: Statements,
     /// When the last instance of the test has ended by itself.
@@ -44,14 +44,14 @@ pub(in super::super) struct Application {
 
 const SPARE: &str = "if random faults left it no time, let them begin later with `from` in [config.test]";
 
-pub(in super::super) fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
+pub(crate) fn remotes(world: &World<Msg>, job: Job) -> impl Iterator<Item = (NodeId, &Remote)> {
     super::programs(world).filter(move |(_, remote)| remote.job == job)
 }
 
 impl Application {
-    pub(in super::super) const PROPERTIES: [Property; 3] = [SUCCEEDS, FINAL, FITS];
+    pub(crate) const PROPERTIES: [Property; 3] = [SUCCEEDS, FINAL, FITS];
 
-    pub(in super::super) fn new(test: &Test) -> Self {
+    pub(crate) fn new(test: &Test) -> Self {
         Self { test: test.clone(), statements: Statements::default(), finished: None }
     }
 
@@ -95,8 +95,7 @@ impl Application {
         // What a file is there to show does not depend on how its test ends.
         let has_no_status = |test: &Remote| test.life.phase == Phase::Running || test.life.was_cut_short;
         let cut_off = remotes(world, Job::Test).find(|(_, test)| has_no_status(test));
-        // The scenarios of older tapes had no need to say so if they checked something.
-        let may_be_cut_off = self.test.load_only || session.tape.version() < 3 && has_check;
+        let may_be_cut_off = self.test.load_only || session.tape.rules().allows_cut_off && has_check;
         if let Some((node, _)) = cut_off.filter(|_| !may_be_cut_off && session.plan.violates.is_empty()) {
             return Some(format!(
                 "{} was cut off, so what it checks at its end is lost; let it end by itself or upon SIGTERM, or set `load_only = true` in [config.test] if it checks nothing there",

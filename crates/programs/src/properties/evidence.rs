@@ -1,9 +1,9 @@
 //! Whether a run tested what its workload is about. A node that does nothing breaks few rules, so a pass needs evidence.
 
-use super::super::SERVER_MESSAGES;
-use super::super::message::{Directory, Msg};
-use super::super::workload::{Function, Kind};
 use super::origins::{Event, events, pairs};
+use crate::SERVER_MESSAGES;
+use crate::message::{Directory, Msg};
+use crate::workload::{Function, Kind};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;

@@ -1,8 +1,8 @@
 //! What a workload cost and how fast it spread: the numbers that levels 2, 3d, 3e and 6 of Gossip Glomers bound.
 
-use super::super::SERVER_MESSAGES;
-use super::super::workload::Kind;
 use super::traffic;
+use crate::SERVER_MESSAGES;
+use crate::workload::Kind;
 use faultlab_check::Remark;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
@@ -18,7 +18,7 @@ const COSTLY: u64 = 100;
 const SPREAD_P50: &str = "spread_p50_ns";
 const SPREAD_MAX: &str = "spread_max_ns";
 
-pub(in super::super) const MEASURES: &[Measure] = &[
+pub(crate) const MEASURES: &[Measure] = &[
     Measure::count(
         "messages_per_operation",
         "Messages between servers and services for each operation, rounded down",

@@ -20,7 +20,6 @@ mod source_code;
 mod statements;
 mod traffic;
 mod unused;
-mod witness;
 mod wording;
 
 pub(super) use answers::Answers;
@@ -31,7 +30,6 @@ pub(super) use overtime::overtime;
 pub(super) use recovery::runs;
 pub(super) use runners::exceptions;
 pub(super) use statements::{FALSE_STATEMENT, STATED, is_statement};
-pub(super) use witness::Failed;
 
 use super::application::Test;
 use super::machines::Job;

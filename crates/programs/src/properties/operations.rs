@@ -1,7 +1,7 @@
 //! The operations that a test prints as lines of JSON, among whatever else it logs.
 
-use super::super::node::Tape;
 use super::source_code;
+use crate::node::Tape;
 use faultlab_core::engine::NodeId;
 use faultlab_history::history::jsonl;
 use serde_json::{Map, Value, json};
@@ -14,7 +14,7 @@ const OF_LOGGERS: [&str; 12] =
 /// A file for `faultlab judge`. Each operation gets its time, and its node as a part of its process.
 ///
 /// What looks like an operation and is none, such as a dictionary that Python has printed, stays in it. The judge reports that.
-pub(in super::super) fn history(tape: &Tape, model: &str) -> String {
+pub(crate) fn history(tape: &Tape, model: &str) -> String {
     let mut text =
         json!({ "format": jsonl::FORMAT, "format_version": jsonl::FORMAT_VERSION, "model": model }).to_string();
     // The processes whose operation has not ended.

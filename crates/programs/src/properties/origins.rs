@@ -2,7 +2,7 @@
 //!
 //! None of them asks for a recent value: a correct node may answer from any earlier state.
 
-use super::super::workload::Kind;
+use crate::workload::Kind;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_history::history::{Datum, History, Operation};

@@ -1,12 +1,12 @@
 //! A run that cannot be judged when its `duration` is over goes on, up to a bound.
 
-use super::super::machines::Job;
-use super::super::message::Msg;
-use super::super::node::{Phase, Session};
-use super::super::workload::{Answer, Event, Kind};
 use super::application::{remotes, silence};
 use super::requests::Requests;
 use super::{clients, crash, programs, runs, seat, starting_since};
+use crate::machines::Job;
+use crate::message::Msg;
+use crate::node::{Phase, Session};
+use crate::workload::{Answer, Event, Kind};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
@@ -22,7 +22,7 @@ const FIRST_STEP: Span = Span::from_secs(1);
 const UNSERVED: &str = "has yet to serve new requests";
 
 /// For how much longer the run goes on.
-pub(in super::super) fn overtime(world: &mut World<Msg>) -> Option<Span> {
+pub(crate) fn overtime(world: &mut World<Msg>) -> Option<Span> {
     let session = seat(world).session();
     let plan = &session.plan;
     let used = world.now().since(Time::ZERO + plan.duration);

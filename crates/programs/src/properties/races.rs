@@ -2,7 +2,7 @@
 //!
 //! They compare the order that locks and channels impose. So they find a race although only one thread runs at a time.
 
-use super::super::node::Tape;
+use crate::node::Tape;
 
 /// The first lines of their reports.
 const HEADINGS: [&str; 2] = ["WARNING: DATA RACE", "WARNING: ThreadSanitizer: data race"];

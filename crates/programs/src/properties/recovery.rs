@@ -1,9 +1,9 @@
 //! Whether the servers work again after their faults. One that only fails requests breaks no promise of a history.
 
-use super::super::message::Msg;
-use super::super::node::{Phase, Remote};
-use super::super::workload::Kind;
 use super::evidence::{ENOUGH_CHANCES, Lack, asked_servers};
+use crate::message::Msg;
+use crate::node::{Phase, Remote};
+use crate::workload::Kind;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span};
@@ -56,7 +56,7 @@ fn restarts(world: &World<Msg>, server: NodeId) -> Restarts {
 }
 
 /// Whether a node has power, and its program has not ended.
-pub(in super::super) fn runs(world: &World<Msg>, node: NodeId) -> bool {
+pub(crate) fn runs(world: &World<Msg>, node: NodeId) -> bool {
     world.is_up(node) && world.actor::<Remote>(node).is_none_or(|remote| remote.life.phase == Phase::Running)
 }
 

@@ -1,9 +1,9 @@
 //! What became of the requests of an application's test.
 
-use super::super::machines::Job;
-use super::super::message::Msg;
-use super::super::node::Session;
-use super::super::story::{Outcome, Request, Story, Unconnected};
+use crate::machines::Job;
+use crate::message::Msg;
+use crate::node::Session;
+use crate::story::{Outcome, Request, Story, Unconnected};
 use faultlab_check::Remark;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;

@@ -8,9 +8,9 @@
 //!
 //! The last is what the SDKs of Antithesis write to the file in `ANTITHESIS_SDK_LOCAL_OUTPUT`, which is a part of the log.
 
-use super::super::message::{Msg, excerpt};
-use super::super::node::STARTS_AGAIN;
 use super::{seat, source_code};
+use crate::message::{Msg, excerpt};
+use crate::node::STARTS_AGAIN;
 use anstream::adapter::strip_str;
 use faultlab_check::{Doubt, Findings, Kind, Monitor, Property, intern};
 use faultlab_core::engine::digest::Digest;
@@ -23,7 +23,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// Why each of these properties matters. It also tells them from the pattern's own.
-pub(in super::super) const STATED: &str = "A program of the scenario has stated it.";
+pub(crate) const STATED: &str = "A program of the scenario has stated it.";
 
 const ALWAYS: &str = "A program checks this, and never finds it false";
 const SOMETIMES: &str = "It happens at least once";
@@ -31,7 +31,7 @@ const SOMETIMES: &str = "It happens at least once";
 /// Its case does not matter, nor do the spaces and the kind of colon behind it.
 const MARK: &str = "faultlab";
 const KINDS: [&str; 2] = ["always", "sometimes"];
-pub(in super::super) const FALSE_STATEMENT: [&str; 3] = [MARK, "always", "false"];
+pub(crate) const FALSE_STATEMENT: [&str; 3] = [MARK, "always", "false"];
 const ANTITHESIS: &str = "{\"antithesis_";
 
 /// A program that puts an id into each name would state a new property with each line.
@@ -65,7 +65,7 @@ struct Statement {
 }
 
 /// Whether a line of a log is for this monitor, and says nothing that a reader of the story needs.
-pub(in super::super) fn is_statement(line: &str) -> bool {
+pub(crate) fn is_statement(line: &str) -> bool {
     let is_quiet =
         |found| matches!(found, Ok(Statement { kind: Kind::Sometimes, .. } | Statement { holds: Some(true), .. }));
     let found = statements(line);

@@ -1,9 +1,9 @@
 //! Watches how many messages the programs send. It stops a storm, and tells the command how far a slow run has come.
 
-use super::super::SERVER_MESSAGES;
-use super::super::message::Msg;
-use super::super::node::Stop;
 use super::seat;
+use crate::SERVER_MESSAGES;
+use crate::message::Msg;
+use crate::node::Stop;
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::{Stats, World};

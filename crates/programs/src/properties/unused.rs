@@ -1,8 +1,8 @@
 //! Settings that have had no effect. Otherwise a run that passes would seem to have tested them.
 
-use super::super::node::Session;
-use super::super::settings::{Load, Timing};
-use super::super::workload::Kind;
+use crate::node::Session;
+use crate::settings::{Load, Timing};
+use crate::workload::Kind;
 
 pub(super) fn settings(session: &Session) -> Vec<String> {
     let of_files = files(session)
@@ -17,7 +17,8 @@ fn files(session: &Session) -> Vec<&String> {
     let config = &session.plan.config;
     // The tape has nothing of a setup, and tapes of version 1 have no opened files.
     let has_setup = config.services.values().any(|service| service.setup.is_some());
-    if config.time != Timing::Simulated || has_setup || session.tape.is_former() || session.stopped().is_some() {
+    if config.time != Timing::Simulated || has_setup || session.tape.rules().is_version_1 || session.stopped().is_some()
+    {
         return Vec::new();
     }
     config.files.keys().filter(|name| !session.tape.has_opened(name)).collect()

@@ -1,7 +1,7 @@
 //! Words a judge's finding for the author of a node: what to do, and whether Maelstrom would have let it pass.
 
-use super::super::workload::{Audience, Kind};
 use super::evidence::is_refusal;
+use crate::workload::{Audience, Kind};
 use faultlab_check::Verdict;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_history::history::{Datum, History};

@@ -1,11 +1,11 @@
 //! What a scenario of programs adds to the report of a run, and how it tells a failure.
 
-use super::super::node::{LOST, SERVICE_HAS_ENDED};
-use super::super::properties::{RUNNING, STATED};
-use super::super::services;
-use super::super::settings::FileSystem;
-use super::super::story::{Kind, Story};
 use super::Scenario;
+use crate::node::{LOST, SERVICE_HAS_ENDED};
+use crate::properties::{RUNNING, STATED};
+use crate::services;
+use crate::settings::FileSystem;
+use crate::story::{Kind, Story};
 use faultlab_check::{PropertyStatus, Remark, Verdict};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::trace::{RecordKind, Trace};

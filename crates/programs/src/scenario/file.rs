@@ -1,11 +1,11 @@
 //! A scenario file as its author wrote it, and as it is run.
 
-use super::super::application::Test;
-use super::super::command::Command;
-use super::super::machines::Machines;
-use super::super::message::Directory;
-use super::super::node::Plan;
-use super::super::settings::{Config, FileSystem, Load};
+use crate::application::Test;
+use crate::command::Command;
+use crate::machines::Machines;
+use crate::message::Directory;
+use crate::node::Plan;
+use crate::settings::{Config, FileSystem, Load};
 use faultlab_check::Doubt;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::survival::OnCrash;

@@ -1,6 +1,6 @@
 //! Whether two findings are of one kind, so that shrinking does not slip from one bug to another.
 
-use super::super::node::LATER;
+use crate::node::LATER;
 use std::cmp::Ordering;
 
 /// For two violations of one of the pattern's own properties.

@@ -71,7 +71,7 @@ fn ordinary(file: &File, seed: Option<u64>, tape: &Arc<Tape>) -> Result<Box<dyn 
         seat(&world).attach(Session::new(plan.clone(), shared_tape.clone()));
         world
     });
-    let written = Nodes.load_with("", &file.completed(tape.is_former()).text(&[]), &added)?;
+    let written = Nodes.load_with("", &file.completed(tape.rules().is_version_1).text(&[]), &added)?;
     let seed = seed.unwrap_or(written.seed());
     plan.get_or_init(|| Arc::new(file.plan(seed)));
     Ok(written.draw(Class::Written, Orders::default(), seed))
@@ -102,7 +102,7 @@ impl Scenario {
     /// Lets it replay the tape in a file, and start no program.
     pub fn replay(&self, file: &mut dyn std::io::Read) -> serde_json::Result<()> {
         self.tape.read(file)?;
-        if self.tape.is_former()
+        if self.tape.rules().is_version_1
             && let Ok(former) = ordinary(&self.file, Some(self.inner.seed()), &self.tape)
         {
             self.former.get_or_init(|| former);

@@ -1,10 +1,10 @@
 //! The pattern as a catalogue has it, and the same for the candidates of a shrinker.
 
-use super::super::properties::{Answers, Application, Failed, NO_RACES};
-use super::super::{Nodes, store};
 use super::file::{self, File};
 use super::overlaps::{self, Overlaps};
 use super::{Scenario, findings, refusals};
+use crate::properties::{Answers, Application, NO_RACES};
+use crate::{Nodes, store};
 use faultlab_check::{Doubt, Property};
 use faultlab_core::engine::{Span, Time};
 use faultlab_scenario::study::Study;
@@ -107,7 +107,7 @@ impl AnyPattern for Candidates<'_> {
 
 impl DearRuns for Candidates<'_> {
     fn witnessed(&self, report: &RunReport, property: &str) -> Option<Time> {
-        report.stats.attached::<Failed>().filter(|failed| failed.property == property)?.witnessed()
+        report.observations.failed_history.as_ref().filter(|failed| failed.property == property)?.witnessed()
     }
 
     fn until(&self, document: &Document) -> Span {

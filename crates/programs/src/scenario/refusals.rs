@@ -1,9 +1,9 @@
 //! What other scenarios may say and one of programs may not.
 
-use super::super::application::{IN_PLACE_OF_NODES, conflict};
-use super::super::settings::Timing;
-use super::super::workload::Op;
 use super::file::File;
+use crate::application::{IN_PLACE_OF_NODES, conflict};
+use crate::settings::Timing;
+use crate::workload::Op;
 use faultlab_scenario::Problem;
 use std::ops::Range;
 use toml::Value;

@@ -3,10 +3,10 @@
 //! It has a key of its own, whose value it always knows, so it notices a wrong answer at once. All clients also share a key, and log
 //! their operations on that for the judge of histories.
 
-use super::super::client::{self, Socket, http, number_or_text};
-use super::super::message::{Directory, excerpt};
-use super::super::node::Plan;
 use super::{Stage, USUAL_PORT};
+use crate::client::{self, Socket, http, number_or_text};
+use crate::message::{Directory, excerpt};
+use crate::node::Plan;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
 use faultlab_ptrace::Program;
@@ -31,7 +31,7 @@ const LONGEST_THOUGHT: Span = Span::from_millis(250);
 
 /// What a client tells the rules. It goes through the client's log, since only that is on the tape.
 #[derive(Deserialize, Serialize)]
-pub(in super::super) enum Note {
+pub(crate) enum Note {
     Refused { server: u32, why: String },
     Session { reply: Reply, number: i64 },
     Written { reply: Reply, is_first_attempt: bool },
@@ -42,14 +42,14 @@ pub(in super::super) enum Note {
 }
 
 impl Note {
-    pub(in super::super) fn read(line: &str) -> Option<Self> {
+    pub(crate) fn read(line: &str) -> Option<Self> {
         serde_json::from_str(line.strip_prefix(MARK)?).ok()
     }
 }
 
 /// Which server has answered, and when it was asked.
 #[derive(Clone, Copy, Deserialize, Serialize)]
-pub(in super::super) struct Reply {
+pub(crate) struct Reply {
     server: u32,
     asked: u64,
 }
@@ -65,7 +65,7 @@ impl Reply {
 }
 
 #[derive(Clone, Copy, Deserialize, Serialize)]
-pub(in super::super) enum Wrong {
+pub(crate) enum Wrong {
     /// The status or the body is none that the interface has.
     Interface,
     /// A request that cannot be repeated has got no answer in time.
@@ -141,7 +141,7 @@ struct Client {
     shared: String,
 }
 
-pub(in super::super) fn start(stage: Stage, plan: &Plan, node: NodeId, seed: u64) -> Box<dyn Program> {
+pub(crate) fn start(stage: Stage, plan: &Plan, node: NodeId, seed: u64) -> Box<dyn Program> {
     let servers = plan.machines.iter().filter(|(_, machine)| machine.job.is_service());
     let servers: Vec<_> =
         servers.map(|(node, it)| SocketAddrV4::new(Directory::address(node), it.port.unwrap_or(USUAL_PORT))).collect();

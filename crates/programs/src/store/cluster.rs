@@ -1,13 +1,13 @@
 //! What the tape tells about a store: the state of each server, its elections, and what is committed.
 
-use super::super::message::{Directory, Msg, excerpt};
-use super::super::node::{Entry, STARTS_AGAIN, Session};
-use super::super::properties::seat;
 use super::Stage;
 use super::client::Note;
 use super::disk::Disk;
 use super::rules::{self, Checked};
 use super::status::{Role, Status, Term};
+use crate::message::{Directory, Msg, excerpt};
+use crate::node::{Entry, STARTS_AGAIN, Session};
+use crate::properties::seat;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
 use faultlab_ptrace::{Content, Event, Packet};

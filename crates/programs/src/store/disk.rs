@@ -1,6 +1,6 @@
 //! How a server has used its disk, as far as that explains what a restart has lost.
 
-use super::super::node::LOST;
+use crate::node::LOST;
 use faultlab_core::engine::Time;
 use faultlab_ptrace::{DiskRequest, Event, Step};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,11 +1,11 @@
 //! The servers of a store in tables, and their elections and logs in sentences.
 
-use super::super::message::Msg;
-use super::super::properties::runs;
 use super::Stage;
 use super::cluster::Cluster;
 use super::rules::common;
 use super::status::{Role, Status};
+use crate::message::Msg;
+use crate::properties::runs;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 use faultlab_scenario::Narrator;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const SERVERS: &str = "Servers";
 const LOGS: &str = "Terms of the entries; committed ones are coloured";
 
-pub(in super::super) struct Story {
+pub(crate) struct Story {
     cluster: Cluster,
     told: BTreeMap<NodeId, Status>,
     /// The servers whose last status is that of a process that has ended.
@@ -23,7 +23,7 @@ pub(in super::super) struct Story {
 }
 
 impl Story {
-    pub(in super::super) fn new(stage: Stage) -> Option<Self> {
+    pub(crate) fn new(stage: Stage) -> Option<Self> {
         stage.has_raft().then(|| Self { cluster: Cluster::new(stage), told: BTreeMap::new(), down: BTreeSet::new() })
     }
 }

@@ -1,8 +1,8 @@
 //! Follows the packets of each connection, and finds its requests, their answers, and how it ends.
 
-use super::super::wire::{CANCEL, Decoder, Message};
 use super::datagrams::Datagrams;
 use super::{Kind, LATE, Outcome, Request, Story, Unconnected, node_of};
+use crate::wire::{CANCEL, Decoder, Message};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_ptrace::{Content, Packet};
 use faultlab_report::words;

@@ -3,9 +3,9 @@
 //! A finding usually names what it is about, as in "order 17 was charged twice". The requests that mention that word are its story,
 //! together with their answers, the requests that their servers made meanwhile, and the faults.
 
-use super::super::application::FINALLY;
-use super::super::node::LOST;
 use super::{Kind, Line, Request, Story};
+use crate::application::FINALLY;
+use crate::node::LOST;
 use faultlab_core::engine::{Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,7 +52,7 @@ pub(super) fn request_of(line: &Line) -> Option<usize> {
 
 impl Story {
     /// The lines for a finding that was made at this time. The first says how they were chosen.
-    pub(in super::super) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
+    pub(crate) fn excerpt(&self, finding: &str, time: Time) -> Vec<String> {
         let past = &self.lines[..self.lines.partition_point(|line| line.time <= time)];
         let subject = self.subject(finding, past);
         let ((mut chosen, left_out), mut rule) = match (self.about_operations(finding, past), subject) {

@@ -1,9 +1,9 @@
 //! The operations of a workload in a story: what each driver was asked, what it sent for that, and what it answered.
 
-use super::super::machines::{Job, Machine};
-use super::super::node::{Entry, Plan};
 use super::excerpt::{request_of, words};
 use super::{Kind, Line, Story};
+use crate::machines::{Job, Machine};
+use crate::node::{Entry, Plan};
 use faultlab_core::engine::{NodeId, Span, Time};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;

@@ -12,7 +12,7 @@ const STREAMS: [&str; 5] = ["event-stream", "ndjson", "jsonl", "json-seq", "stre
 
 /// Where the body of a message of HTTP ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in super::super) enum Body {
+pub(crate) enum Body {
     /// Only the head is read.
     None,
     /// Where the head says. An answer whose head says nothing is not whole yet.
@@ -22,9 +22,9 @@ pub(in super::super) enum Body {
 }
 
 /// A request or an answer.
-pub(in super::super) struct Parsed {
-    pub(in super::super) head: String,
-    pub(in super::super) body: Vec<u8>,
+pub(crate) struct Parsed {
+    pub(crate) head: String,
+    pub(crate) body: Vec<u8>,
 }
 
 impl Parsed {
@@ -33,7 +33,7 @@ impl Parsed {
     }
 
     /// The code and the words of an answer.
-    pub(in super::super) fn status(&self) -> Option<&str> {
+    pub(crate) fn status(&self) -> Option<&str> {
         self.first_line().strip_prefix("HTTP/1.").map(|rest| rest.get(2..).unwrap_or_default())
     }
 
@@ -41,13 +41,13 @@ impl Parsed {
         self.head.lines().skip(1).filter_map(|line| line.split_once(':')).map(|(name, value)| (name, value.trim()))
     }
 
-    pub(in super::super) fn header(&self, wanted: &str) -> Option<&str> {
+    pub(crate) fn header(&self, wanted: &str) -> Option<&str> {
         self.headers().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value)
     }
 }
 
 /// The next message, if it is whole.
-pub(in super::super) fn parse(bytes: &mut &[u8], extent: Body) -> Option<Parsed> {
+pub(crate) fn parse(bytes: &mut &[u8], extent: Body) -> Option<Parsed> {
     let message = Parsed { head: String::from_utf8_lossy(take_until(bytes, b"\r\n\r\n")?).into(), body: Vec::new() };
     let status = message.status();
     let mut body = Vec::new();
@@ -97,7 +97,7 @@ pub(super) fn is_stream(head: &[u8]) -> bool {
 }
 
 /// An interim answer, such as `100 Continue`, answers no request.
-pub(in super::super) fn skip_interim(bytes: &mut &[u8]) -> Option<()> {
+pub(crate) fn skip_interim(bytes: &mut &[u8]) -> Option<()> {
     while bytes.starts_with(b"HTTP/1.1 10") && !bytes.starts_with(b"HTTP/1.1 101") {
         take_until(bytes, b"\r\n\r\n")?;
     }

@@ -4,7 +4,7 @@ use super::{Message, listed, plain, printable, take, take_until};
 
 const DEEPEST: usize = 16;
 
-pub(in super::super) enum Reply<'a> {
+pub(crate) enum Reply<'a> {
     /// A string or a number.
     Text(&'a [u8]),
     Error(&'a [u8]),
@@ -14,7 +14,7 @@ pub(in super::super) enum Reply<'a> {
 }
 
 /// The next value, if it is whole.
-pub(in super::super) fn read<'a>(bytes: &mut &'a [u8]) -> Option<Reply<'a>> {
+pub(crate) fn read<'a>(bytes: &mut &'a [u8]) -> Option<Reply<'a>> {
     read_within(bytes, 0)
 }
 

@@ -3,13 +3,13 @@
 //! It makes some requests by itself: commits after polls, acknowledgements of jobs, and the last reads.
 //! So a shrunk list of operations cannot lose them.
 
-use super::super::disk::Disk;
-use super::super::message::{Msg, Timer};
-use super::super::node::Seat;
-use super::super::settings::Load;
-use super::super::{STRAY_ANSWERS, TIMEOUTS};
 use super::consumer::Consumer;
 use super::{Answer, Audience, Function, Kind, Op};
+use crate::disk::Disk;
+use crate::message::{Msg, Timer};
+use crate::node::Seat;
+use crate::settings::Load;
+use crate::{STRAY_ANSWERS, TIMEOUTS};
 use faultlab_core::actor::{Actor, Context, OpId, StateLines};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::Outcome;
@@ -22,7 +22,7 @@ const REPEAT_AFTER: Span = Span::from_millis(100);
 
 /// What a client saw.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) enum Event {
+pub(crate) enum Event {
     Begun(Op),
     Ended(Answer),
 }
@@ -36,8 +36,8 @@ enum Purpose {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(in super::super) struct Client {
-    pub(in super::super) server: NodeId,
+pub(crate) struct Client {
+    pub(crate) server: NodeId,
     /// Where its requests go: to its server, or to its driver.
     contact: NodeId,
     kind: Kind,
@@ -45,7 +45,7 @@ pub(in super::super) struct Client {
     resumes: bool,
     lease: Option<Span>,
     finish: Span,
-    pub(in super::super) last_reads_at: Option<Span>,
+    pub(crate) last_reads_at: Option<Span>,
     queue: VecDeque<(Op, Purpose)>,
     open: Option<(Op, Purpose)>,
     /// The `msg_id` of the latest request, and of those that were given up and may still be answered.
@@ -55,21 +55,21 @@ pub(in super::super) struct Client {
     /// The owners under which it may hold the lock.
     owners: OrderedSet<Datum>,
     /// Whether it has made its last reads, or needs none.
-    pub(in super::super) is_finished: bool,
+    pub(crate) is_finished: bool,
     /// How a last read has failed, if one has.
-    pub(in super::super) refusal: Option<Answer>,
-    pub(in super::super) events: Vec<Event>,
+    pub(crate) refusal: Option<Answer>,
+    pub(crate) events: Vec<Event>,
     /// The first answer that it did not wait for, and its sender.
-    pub(in super::super) stray: Option<(NodeId, Msg)>,
+    pub(crate) stray: Option<(NodeId, Msg)>,
     /// When it last had a success, by its steady clock.
-    pub(in super::super) served_at: Option<u64>,
+    pub(crate) served_at: Option<u64>,
     /// When it made its last request, if that has timed out.
-    pub(in super::super) unanswered_at: Option<u64>,
+    pub(crate) unanswered_at: Option<u64>,
     seat: Seat,
 }
 
 impl Client {
-    pub(in super::super) fn new(server: NodeId, driver: Option<NodeId>, load: &Load, seat: Seat) -> Self {
+    pub(crate) fn new(server: NodeId, driver: Option<NodeId>, load: &Load, seat: Seat) -> Self {
         Self {
             server,
             contact: driver.unwrap_or(server),
@@ -96,7 +96,7 @@ impl Client {
     }
 
     /// Whether the verdict depends on an answer that it has yet to get.
-    pub(in super::super) fn is_awaited(&self) -> bool {
+    pub(crate) fn is_awaited(&self) -> bool {
         !self.is_finished || self.open.is_some()
     }
 

@@ -1,8 +1,8 @@
 //! Draws the operations of a workload.
 
-use super::super::message::Msg;
-use super::super::settings::Load;
 use super::{Answer, Function, Kind, Op};
+use crate::message::Msg;
+use crate::settings::Load;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
@@ -25,7 +25,7 @@ pub(crate) enum KeyDistribution {
     Exponential,
 }
 
-pub(in super::super) struct Generator {
+pub(crate) struct Generator {
     load: Load,
     /// The next element or message.
     fresh: i64,
@@ -38,7 +38,7 @@ pub(in super::super) struct Generator {
 }
 
 impl Generator {
-    pub(in super::super) fn new(load: &Load) -> Self {
+    pub(crate) fn new(load: &Load) -> Self {
         let next_key = load.keys.into();
         let keys = (0..next_key).map(|key| (key, 0)).collect();
         Self { load: load.clone(), fresh: 0, keys, next_key, unknown: Cell::new(0), owners: OrderedMap::new() }

@@ -1,8 +1,8 @@
 //! Operations: as a file says them, as a request, and what their answers mean.
 
-use super::super::message::{code, excerpt, surplus};
 use super::consumer::{self, Consumer};
 use super::{Audience, Kind};
+use crate::message::{code, excerpt, surplus};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_history::history::Datum;
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ use std::fmt;
 use std::str::FromStr;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(in super::super) enum Function {
+pub(crate) enum Function {
     Echo,
     Generate,
     Broadcast,
@@ -63,7 +63,7 @@ const EXAMPLES: [(Function, &str); 20] = [
 ];
 
 impl Function {
-    pub(in super::super) fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         EXAMPLES[self as usize].1.split(' ').next().unwrap_or_default()
     }
 
@@ -77,7 +77,7 @@ impl Function {
     }
 
     /// Whether the errors 20 and 22 are answers to it: the value or the owner is another one.
-    pub(in super::super) fn is_conditional(name: &str) -> bool {
+    pub(crate) fn is_conditional(name: &str) -> bool {
         [Self::Cas, Self::Acquire, Self::Release].iter().any(|function| function.name() == name)
     }
 
@@ -89,13 +89,13 @@ impl Function {
 
 /// A function and its arguments, written as JSON values: `cas 0 3 4`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(in super::super) struct Op {
-    pub(in super::super) function: Function,
+pub(crate) struct Op {
+    pub(crate) function: Function,
     pub(super) arguments: Vec<Datum>,
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(in super::super) enum Answer {
+pub(crate) enum Answer {
     /// With the value that a history records.
     Ok(Datum),
     /// An error or a timeout, and whether the operation certainly had no effect.
@@ -132,7 +132,7 @@ impl Op {
     }
 
     /// What to write in its place, if it does not belong to this workload.
-    pub(in super::super) fn cure(&self, kind: Kind) -> Option<String> {
+    pub(crate) fn cure(&self, kind: Kind) -> Option<String> {
         if !kind.functions().contains(&self.function) {
             let examples: Vec<_> = kind.functions().iter().map(|function| EXAMPLES[*function as usize].1).collect();
             return Some(format!("write such as: {}", examples.join(", ")));
@@ -159,7 +159,7 @@ impl Op {
     }
 
     /// Its key and its input as the judges read them.
-    pub(in super::super) fn recorded(&self) -> (Option<Datum>, Datum) {
+    pub(crate) fn recorded(&self) -> (Option<Datum>, Datum) {
         let one = |values: &[Datum]| values.first().cloned().unwrap_or_default();
         match (self.function, &self.arguments[..]) {
             (Function::Read | Function::Write, [key, value @ ..]) => (Some(key.clone()), one(value)),
@@ -267,7 +267,7 @@ pub(super) fn list(value: &Datum) -> Option<Datum> {
 }
 
 impl Answer {
-    pub(in super::super) fn outcome(&self) -> Outcome {
+    pub(crate) fn outcome(&self) -> Outcome {
         match self {
             Self::Ok(_) => Outcome::Ok,
             Self::Error { is_definite: true, .. } | Self::Mismatch(_) => Outcome::Failed,

@@ -19,7 +19,7 @@ pub(crate) enum Topology {
 
 impl Topology {
     /// The neighbours of each server, by name.
-    pub(in super::super) fn of(self, names: &[String]) -> Value {
+    pub(crate) fn of(self, names: &[String]) -> Value {
         let width = (names.len() - 1).isqrt() + 1;
         let neighbours = |one: usize| -> Value {
             let is_linked = |other: &usize| *other != one && self.links(one.min(*other), one.max(*other), width);

@@ -148,7 +148,7 @@ fn late_after(run: &Stats, healthy: &Stats) -> Option<Span> {
 }
 
 /// Repeats a run without the faults that have these numbers. `None` if it does not come to its end.
-type Repeat<'a> = &'a dyn Fn(&[usize]) -> Option<Stats>;
+type Repeat<'a> = &'a dyn Fn(&[usize]) -> Option<(Stats, CallGraph)>;
 
 /// The names of the bounds that a run misses.
 type Missed<'a> = &'a dyn Fn(&Stats) -> Vec<String>;
@@ -157,12 +157,12 @@ type Missed<'a> = &'a dyn Fn(&Stats) -> Vec<String>;
 struct Runs<'a> {
     graph: &'a CallGraph,
     repeat: Repeat<'a>,
-    done: BTreeMap<Vec<usize>, Option<Stats>>,
+    done: BTreeMap<Vec<usize>, Option<(Stats, CallGraph)>>,
 }
 
 impl Runs<'_> {
     /// The run that keeps these faults.
-    fn with(&mut self, is_kept: impl Fn(&str) -> bool) -> Option<Stats> {
+    fn with(&mut self, is_kept: impl Fn(&str) -> bool) -> Option<(Stats, CallGraph)> {
         let removed = self.graph.faults.iter().zip(&self.graph.targets).filter(|((words, _), _)| !is_kept(words));
         let removed = removed.map(|(_, target)| target.fault).collect();
         self.done.entry(removed).or_insert_with_key(|removed| (self.repeat)(removed)).clone()
@@ -175,8 +175,9 @@ impl CallGraph {
         if self.targets.is_empty() {
             return None;
         }
-        let mut runs = Runs { graph: self, repeat, done: BTreeMap::from([(Vec::new(), Some(run.clone()))]) };
-        let healthy = runs.with(|_| false)?;
+        let mut runs =
+            Runs { graph: self, repeat, done: BTreeMap::from([(Vec::new(), Some((run.clone(), self.clone())))]) };
+        let (healthy, healthy_graph) = runs.with(|_| false)?;
         let adds_failures = excess(bad_requests(run, None), bad_requests(&healthy, None)) > 0;
         let missed_anyway = missed(&healthy);
         let mut broken = missed(run);
@@ -198,8 +199,8 @@ impl CallGraph {
         };
         let mut suspects = Vec::new();
         for words in self.faults_to_try(run.events) {
-            let alone = runs.with(|other| other == words)?;
-            let without = runs.with(|other| other != words)?;
+            let (alone, alone_graph) = runs.with(|other| other == words)?;
+            let (without, _) = runs.with(|other| other != words)?;
             let [mut breaks_alone, missed_without] = [&alone, &without].map(missed);
             breaks_alone.retain(|bound| !controls.missed_anyway.contains(bound));
             let together = broken.iter().filter(|it| !breaks_alone.contains(it) && !missed_without.contains(it));
@@ -212,7 +213,7 @@ impl CallGraph {
             let fault = words.to_owned();
             let control = FaultControl { fault, without: bad(&without), alone: bad(&alone), breaks, breaks_alone };
             let harm = controls.harm(&control);
-            let alone = alone.attached::<Self>()?.causes.clone();
+            let alone = alone_graph.causes;
             let is_major = is_counted && harm * MINOR >= controls.bad;
             suspects.push(Suspect { words, harm, is_major, is_needed, breaks_a_bound, alone });
             controls.faults.push(control);
@@ -226,14 +227,14 @@ impl CallGraph {
         if !is_counted && !suspects.iter().any(|it| it.breaks_a_bound) {
             return None;
         }
-        let major = runs.with(|words| suspects.iter().all(|it| it.words != words || it.is_major))?;
+        let (major, major_graph) = runs.with(|words| suspects.iter().all(|it| it.words != words || it.is_major))?;
         // Several minor faults may do much harm together.
-        let major: &Self = if is_counted && bad(&major) * 3 >= controls.bad * 2 { major.attached()? } else { self };
+        let major = if is_counted && bad(&major) * 3 >= controls.bad * 2 { &major_graph } else { self };
         // They may also do the same harm sooner, in the place of the major ones.
         let major = if major.causes.first().is_some_and(|cause| signs::is_unmet(self, cause)) { self } else { major };
         let evidence = Evidence {
             effect: if late_after.is_some() { Effect::Slowed } else { Effect::Failed },
-            healthy: healthy.attached()?,
+            healthy: &healthy_graph,
             usual: controls.without_faults,
             major,
             suspects,

@@ -4,7 +4,6 @@
 //! for people. `upon` is the moment that a fault may wait for. `targets`, `spread` and `aimed` are for those that sweeps draw.
 
 pub(super) mod aimed;
-mod factor;
 pub(super) mod info;
 pub(super) mod kinds;
 pub(super) mod nemesis;

@@ -2,7 +2,6 @@
 //!
 //! The doc comments below are what an editor and `faultlab explain` show.
 
-use super::factor;
 use super::kinds::clocks::{self, ClockDriftTable, ClockStepTable};
 use super::kinds::cuts::{self, OneWayTable};
 use super::kinds::errors::{self, ErrorsTable};
@@ -14,6 +13,7 @@ use super::kinds::processes::{self, CorruptFileTable};
 use super::kinds::{FaultKind, disks, load};
 use super::upon::UponTable;
 use crate::tables::select::Selector;
+use faultlab_core::engine::Factor;
 use faultlab_core::engine::{Span, SpanRange};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -124,9 +124,8 @@ pub struct FaultTable {
     /// Clients that send so many times as many operations: 5, or 1.3. In a closed loop, where each client waits for its
     /// answer, the time to think is divided by this number. Surges that overlap multiply.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(serialize_with = "factor::write_optional", deserialize_with = "factor::read_optional")]
     #[schemars(with = "Option<f64>", range(min = 1.001, max = 1000))]
-    pub surge: Option<u32>,
+    pub surge: Option<Factor>,
 }
 
 impl FaultTable {

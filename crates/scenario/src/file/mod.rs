@@ -2,30 +2,30 @@
 //!
 //! The doc comments below are what an editor shows while a file is written.
 
-pub(super) mod own;
+mod own;
 pub(super) mod timetable;
 pub(super) mod usual;
 pub(super) mod write;
 
 use super::faults::nemesis::NemesisTable;
 use super::faults::table::FaultTable;
+use super::tables::check::CheckTable;
 use super::tables::expect::Expect;
 use super::tables::machines::{ClockTable, DiskTable, NodesTable};
 use super::tables::network::NetworkTable;
+use super::tables::schedule::ScheduleTable;
+use super::tables::story::StoryTable;
 use faultlab_core::engine::Span;
+use own::OwnTable;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A scenario: a cluster, its workload, its faults, and what must hold.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(bound = "C: JsonSchema + Default, L: JsonSchema + Default")]
-#[serde(bound(
-    deserialize = "C: serde::de::DeserializeOwned + Default, L: serde::de::DeserializeOwned + Default",
-    serialize = "C: Serialize, L: Serialize"
-))]
-pub struct Scenario<C, L> {
+pub(crate) struct Scenario {
     /// What this scenario shows, as a claim in one sentence.
     pub title: String,
     /// What to look for, in a paragraph.
@@ -40,10 +40,10 @@ pub struct Scenario<C, L> {
     pub duration: Span,
     /// The pattern's own settings.
     #[serde(default)]
-    pub config: C,
+    pub config: OwnTable,
     /// What clients request, and how often.
     #[serde(default)]
-    pub workload: L,
+    pub workload: OwnTable,
     /// How messages travel.
     #[serde(default)]
     pub network: NetworkTable,
@@ -73,6 +73,31 @@ pub struct Scenario<C, L> {
     /// What must hold, beyond the pattern's own properties.
     #[serde(default)]
     pub expect: Expect,
+    /// The bounds of `faultlab check`.
+    #[serde(skip_serializing)]
+    pub check: Option<CheckTable>,
+    /// Every event of the run, in place of random choices.
+    pub schedule: Option<ScheduleTable>,
+    /// Captions that lead a reader through the run.
+    // They are true of this very run, so plans and documents leave them out.
+    #[serde(skip_serializing)]
+    pub story: Option<StoryTable>,
+    /// The settings that stand in the text, each as its table and its key. Some may have their default value.
+    #[serde(skip)]
+    pub written: Arc<[(String, String)]>,
+    /// Whether a test in Rust has kept it. It may then name properties that exist only in that test.
+    #[serde(skip)]
+    pub is_regression: bool,
+}
+
+/// How the first comment of a regression begins. Stored files have no other sign of their origin.
+pub const FOUND_BY_TEST: &str = "Found by the test ";
+
+impl Scenario {
+    /// Whether the text has this setting.
+    pub(crate) fn writes(&self, table: &str, key: &str) -> bool {
+        self.written.iter().any(|written| written.0 == table && written.1 == key)
+    }
 }
 
 fn default_seed() -> u64 {

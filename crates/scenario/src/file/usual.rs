@@ -2,7 +2,7 @@
 //!
 //! Most patterns are about servers that may be far from each other. Services in one rack need other defaults.
 
-use super::own::Base;
+use super::Scenario;
 use crate::tables::latency::Latency;
 
 /// The defaults that a pattern may choose.
@@ -16,7 +16,7 @@ pub(crate) struct Usual {
 
 impl Usual {
     /// Puts the defaults in place of what the file does not say; `says` tells whether a table of it has a key.
-    pub(crate) fn fill(&self, file: &mut Base, says: impl Fn(&str, &str) -> bool) {
+    pub(crate) fn fill(&self, file: &mut Scenario, says: impl Fn(&str, &str) -> bool) {
         if !says("network", "latency") {
             file.network.latency = self.latency.clone();
         }

@@ -6,7 +6,7 @@
 //! A [`Document`] is the content of such a file, as a tree that can be cut and changed without knowing what it means. Reading it shows
 //! whether what is left is a scenario.
 
-use super::own::{Base, Common};
+use super::Scenario;
 use super::usual::Usual;
 use crate::reading::reader;
 use crate::tables::check::CheckTable;
@@ -38,9 +38,9 @@ impl Document {
 }
 
 /// The scenario as a document, without settings that have the defaults of its pattern.
-pub(crate) fn document(file: &Common, usual: &Usual, [config, workload]: [Table; 2]) -> Document {
+pub(crate) fn document(file: &Scenario, usual: &Usual, [config, workload]: [Table; 2]) -> Document {
     let silent = as_table(&silent(usual));
-    let mut said = as_table(&file.base);
+    let mut said = as_table(file);
     for (name, value) in &mut said {
         if let (Value::Table(table), Some(Value::Table(default))) = (value, silent.get(name)) {
             *table = without(table, default);
@@ -55,7 +55,6 @@ pub(crate) fn document(file: &Common, usual: &Usual, [config, workload]: [Table;
     if let Some(check) = &file.check {
         said.insert("check".into(), without(&as_table(check), &as_table(&CheckTable::default())).into());
     }
-    said.extend(file.schedule.as_ref().map(|schedule| ("schedule".to_owned(), as_table(schedule).into())));
     said.retain(|name, value| match value {
         Value::Table(table) => !table.is_empty(),
         Value::Array(array) => !array.is_empty(),
@@ -66,10 +65,10 @@ pub(crate) fn document(file: &Common, usual: &Usual, [config, workload]: [Table;
 }
 
 /// A scenario of which everything has its default.
-pub(crate) fn silent(usual: &Usual) -> Base {
+pub(crate) fn silent(usual: &Usual) -> Scenario {
     let least = [("title", ""), ("pattern", ""), ("duration", "0s")];
     let least = least.map(|(key, value)| (key.to_owned(), Value::String(value.to_owned())));
-    let mut silent: Base = reader::made(&least.into_iter().collect()).expect("everything else has a default");
+    let mut silent: Scenario = reader::made(&least.into_iter().collect()).expect("everything else has a default");
     usual.fill(&mut silent, |_, _| false);
     silent
 }

@@ -172,7 +172,7 @@ pub fn problem<T: PartialOrd + Display>(
 
 fn not_above(path: [&'static str; 2], value: &dyn Display, floor: &dyn Display) -> SettingProblem {
     let message = format!("`{}` is {value}, and must be more than {floor}", path[1]);
-    SettingProblem { path: path.to_vec(), message, help: format!("choose more than {floor}") }
+    SettingProblem::at(path, message, format!("choose more than {floor}"))
 }
 
 fn out_of_range(
@@ -188,7 +188,7 @@ fn out_of_range(
         (None, None) => return None,
     };
     let message = format!("`{}` is {value}, which is {wrong}", path[1]);
-    Some(SettingProblem { path: path.to_vec(), message, help })
+    Some(SettingProblem::at(path, message, help))
 }
 
 /// Draws one of the values for a plan that varies settings.

@@ -2,7 +2,7 @@
 
 use crate::catalogue::{AnyPattern, AnyScenario};
 use crate::faults::table::FaultTable;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::file::timetable::Timetable;
 use crate::file::write::{self, Document};
 use crate::pattern::added::Added;
@@ -39,7 +39,7 @@ use toml::{Table, Value};
 
 /// A scenario that was read and found valid.
 pub(super) struct Loaded {
-    file: Common,
+    file: Scenario,
     settings: Arc<dyn AnyConfigured>,
     variants: Vec<Variant>,
     /// What the file says, once plans are drawn: all of them need it.
@@ -51,12 +51,12 @@ pub(super) struct Loaded {
 /// The same scenario with a few settings changed.
 struct Variant {
     name: String,
-    file: Common,
+    file: Scenario,
     settings: Arc<dyn AnyConfigured>,
 }
 
 impl Loaded {
-    pub(super) fn of(file: Common, settings: Arc<dyn AnyConfigured>) -> Self {
+    pub(super) fn of(file: Scenario, settings: Arc<dyn AnyConfigured>) -> Self {
         Self { file, settings, variants: Vec::new(), said: OnceLock::new(), blamed: OnceLock::new() }
     }
 
@@ -74,7 +74,7 @@ impl Loaded {
     }
 
     /// A file of this pattern with these settings, as a document.
-    fn write(&self, file: &Common) -> Document {
+    fn write(&self, file: &Scenario) -> Document {
         write::document(file, &self.settings.about().usual, self.settings.tables())
     }
 
@@ -91,7 +91,7 @@ impl Loaded {
     }
 
     /// Adds a variant. One without a title of its own has that of the file and its name.
-    pub(super) fn add(&mut self, name: String, mut file: Common, settings: Arc<dyn AnyConfigured>) {
+    pub(super) fn add(&mut self, name: String, mut file: Scenario, settings: Arc<dyn AnyConfigured>) {
         if file.title == self.file.title {
             file.title = format!("{}: {name}", file.title);
         }

@@ -4,14 +4,14 @@
 //! so that all of them are found in a time that grows with the file and not with the number of its mistakes.
 
 mod data;
-mod former;
 mod loaded;
+mod migrate;
 mod system;
 
 use super::catalogue::{AnyScenario, Catalogue};
 use super::faults::table::FaultTable;
 use super::file::OperationTable;
-use super::file::own::{Base, Common, FOUND_BY_TEST};
+use super::file::{FOUND_BY_TEST, Scenario};
 use super::reading::diagnostic::{MOST_PROBLEMS, Problem, ScenarioError, help_for, nearest};
 use super::reading::findings::{Findings, Mistake, Wrong};
 use super::reading::{cures, foreign, syntax, typography, variants, wording};
@@ -154,7 +154,7 @@ fn read_one(
     text: &str,
     settings: ReadSettings<'_>,
     schema: &dyn Fn() -> Schema,
-) -> Result<(Common, Arc<dyn AnyConfigured>), Vec<Problem>> {
+) -> Result<(Scenario, Arc<dyn AnyConfigured>), Vec<Problem>> {
     let (mut file, settings) = parse(tree, settings).map_err(|mistakes| worded(mistakes, text, schema))?;
     let mut comments = text.lines().map_while(|line| line.strip_prefix('#'));
     file.is_regression = comments.any(|comment| comment.trim_start().starts_with(FOUND_BY_TEST));
@@ -164,12 +164,12 @@ fn read_one(
     if !problems.is_empty() {
         return Err(problems);
     }
-    former::use_present_names(&mut file.expect, &*settings);
+    migrate::use_present_names(&mut file.expect, &*settings);
     Ok((file, settings))
 }
 
 /// The scenario that a file describes, or everything that keeps it from being read.
-fn parse(file: &DeTable<'_>, settings: ReadSettings<'_>) -> Result<(Common, Arc<dyn AnyConfigured>), Vec<Mistake>> {
+fn parse(file: &DeTable<'_>, settings: ReadSettings<'_>) -> Result<(Scenario, Arc<dyn AnyConfigured>), Vec<Mistake>> {
     let findings = Findings::default();
     if let Some(common) = common(file, &findings, 1)
         && let Some(settings) = settings(file, &findings, 1)
@@ -191,12 +191,8 @@ fn parse(file: &DeTable<'_>, settings: ReadSettings<'_>) -> Result<(Common, Arc<
 }
 
 /// Reads all but the settings of the pattern.
-fn common<'t>(file: &'t DeTable<'_>, findings: &Findings<'t>, most: usize) -> Option<Common> {
-    let (check, schedule) = (beside(file, "check", findings, most), beside(file, "schedule", findings, most));
-    let story = beside(file, "story", findings, most);
-    let base = findings.read::<Base>(file, 0..0, most)?;
-    let (check, schedule, story) = (check?, schedule?, story?);
-    Some(Common { base, check, schedule, story, written: written(file).into(), is_regression: false })
+fn common<'t>(file: &'t DeTable<'_>, findings: &Findings<'t>, most: usize) -> Option<Scenario> {
+    Some(Scenario { written: written(file).into(), ..findings.read(file, 0..0, most)? })
 }
 
 /// The table and the key of each setting that stands in a table of the file.
@@ -208,23 +204,6 @@ fn written(file: &DeTable<'_>) -> Vec<(String, String)> {
         }
     }
     all
-}
-
-/// Reads a table that [`Base`] does not have, if it is there, and then leaves it out. `None` if it has mistakes.
-fn beside<'t, T: DeserializeOwned>(
-    file: &'t DeTable<'_>,
-    key: &'static str,
-    findings: &Findings<'t>,
-    most: usize,
-) -> Option<Option<T>> {
-    let Some((name, value)) = file.get_key_value(key) else { return Some(None) };
-    findings.leave_out(&name.span());
-    let Some(table) = value.get_ref().as_table() else {
-        findings
-            .note(&Wrong::Other(format!("`{key}` is a table: write [{key}] above its settings")).into(), value.span());
-        return None;
-    };
-    findings.within(key, || findings.read(table, value.span(), most)).map(Some)
 }
 
 /// Reads each table of a list for its mistakes, and then leaves the list out.

@@ -3,7 +3,7 @@
 use super::{Counter, Pattern};
 use crate::file::usual::Usual;
 use crate::tables::measure::{MEASURES, Measure};
-use faultlab_check::former;
+use faultlab_check::migrate;
 use faultlab_core::actor::Protocol as _;
 
 /// What is known of a pattern whatever its settings.
@@ -21,7 +21,7 @@ pub(crate) struct About {
     pub(crate) timeouts: &'static [&'static str],
     pub(crate) deployment: &'static [&'static str],
     pub(crate) counters: &'static [Counter],
-    pub(crate) former_properties: former::Table,
+    pub(crate) former_properties: migrate::Table,
     own_measures: &'static [Measure],
     /// The names of its gauges.
     pub(crate) gauges: Vec<&'static str>,

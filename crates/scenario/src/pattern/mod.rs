@@ -36,7 +36,7 @@ use headline::Headline;
 use observer::Observer;
 use premises::Premises;
 use profile::ProfileInfo;
-use settings::{Mistake, SettingProblem, Settings};
+use settings::{SettingProblem, Settings};
 use study::{Model, Study};
 use tradeoff::Tradeoff;
 
@@ -125,9 +125,9 @@ pub trait Pattern: Sync + Send + 'static {
         Vec::new()
     }
 
-    /// What is wrong with settings whose names the file chooses, or with settings on a network whose messages take at least `latency`.
-    fn mistakes(_config: &Self::Config, _load: &Self::Load, _latency: Span) -> Vec<Mistake> {
-        Vec::new()
+    /// The same for a pattern whose settings must fit a network on which messages take at least `latency`. It replaces `problems`.
+    fn problems_under(config: &Self::Config, load: &Self::Load, _latency: Span) -> Vec<SettingProblem> {
+        Self::problems(config, load)
     }
 
     /// The servers and clients.

@@ -1,6 +1,5 @@
 //! What a run must have had before a property that holds means anything.
 
-use faultlab_check::Untested;
 use faultlab_core::engine::Span;
 use faultlab_core::sim::{KindCounts, Stats};
 
@@ -24,14 +23,14 @@ pub struct Premises<'r> {
     pub(crate) had_healthy_period: bool,
     pub(crate) are_all_up: bool,
     pub(crate) has_serial_clients: bool,
-    pub(crate) untested: Untested,
+    pub(crate) untested: Vec<(&'static str, &'static str)>,
 }
 
 impl Premises<'_> {
     /// These properties need something. If the run does not have it, `lack` says so: "no order was placed".
     pub fn need(&mut self, properties: &[&'static str], is_met: bool, lack: &'static str) {
         if !is_met {
-            self.untested.0.extend(properties.iter().map(|name| (*name, lack)));
+            self.untested.extend(properties.iter().map(|name| (*name, lack)));
         }
     }
 

@@ -24,39 +24,6 @@ pub const MAX_CLIENTS: u32 = 1_000;
 /// A setting whose value cannot be.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingProblem {
-    /// Where: `["config", "nodes"]`.
-    pub path: Vec<&'static str>,
-    /// What is wrong, in a sentence.
-    pub message: String,
-    /// What to do.
-    pub help: String,
-}
-
-impl SettingProblem {
-    /// A problem with `[config]`'s setting `name`.
-    pub fn config(name: &'static str, message: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { path: vec!["config", name], message: message.into(), help: help.into() }
-    }
-
-    /// A problem with `[workload]`'s setting `name`.
-    pub fn workload(name: &'static str, message: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { path: vec!["workload", name], message: message.into(), help: help.into() }
-    }
-
-    /// A problem unless `value` lies between `min` and `max`.
-    pub fn unless_within(path: [&'static str; 2], value: u64, min: u64, max: u64) -> Option<Self> {
-        (!(min..=max).contains(&value)).then(|| Self {
-            path: path.to_vec(),
-            message: format!("`{}` is {value}, which is not between {min} and {max}", path[1]),
-            help: format!("choose a number from {min} to {max}"),
-        })
-    }
-}
-
-/// A setting whose value cannot be, at a place whose names the file itself chooses, such as `[config.services.shop]`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Mistake {
     /// Where: `["config", "services", "shop", "instances"]`. A number stands for an entry of a list.
     pub path: Vec<String>,
     /// What is wrong, in a sentence.
@@ -65,14 +32,33 @@ pub struct Mistake {
     pub help: String,
 }
 
-impl Mistake {
-    /// A mistake at this place.
+impl SettingProblem {
+    /// A problem with the setting at this path.
     pub fn at<S: Into<String>>(
         path: impl IntoIterator<Item = S>,
         message: impl Into<String>,
         help: impl Into<String>,
     ) -> Self {
         Self { path: path.into_iter().map(Into::into).collect(), message: message.into(), help: help.into() }
+    }
+
+    /// A problem with `[config]`'s setting `name`.
+    pub fn config(name: &'static str, message: impl Into<String>, help: impl Into<String>) -> Self {
+        Self::at(["config", name], message, help)
+    }
+
+    /// A problem with `[workload]`'s setting `name`.
+    pub fn workload(name: &'static str, message: impl Into<String>, help: impl Into<String>) -> Self {
+        Self::at(["workload", name], message, help)
+    }
+
+    /// A problem unless `value` lies between `min` and `max`.
+    pub fn unless_within(path: [&'static str; 2], value: u64, min: u64, max: u64) -> Option<Self> {
+        (!(min..=max).contains(&value)).then(|| Self {
+            path: path.map(String::from).into(),
+            message: format!("`{}` is {value}, which is not between {min} and {max}", path[1]),
+            help: format!("choose a number from {min} to {max}"),
+        })
     }
 }
 

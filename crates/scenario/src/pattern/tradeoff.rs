@@ -1,8 +1,6 @@
 //! Settings that give up a guarantee, as a pattern declares them.
 
-use faultlab_check::Findings;
 use faultlab_core::engine::Span;
-use faultlab_core::sim::Attachment;
 
 /// A setting that gives up some properties, usually for speed or availability. A violation of these needs no bug.
 ///
@@ -56,18 +54,6 @@ pub enum Hazard {
     LostDisk,
     /// A clock is set during the run.
     SetClocks,
-}
-
-/// The keys of settings that a monitor has seen to do no harm in a run. A replay alone may convict one, because a cure that changes the
-/// timing can make a violation with another cause go away.
-#[derive(Debug)]
-pub struct Harmless(pub(crate) Vec<&'static str>);
-
-impl Harmless {
-    /// Clears settings at the end of a run. A pattern can do so only once.
-    pub fn note(keys: &[&'static str], findings: &mut Findings) {
-        findings.attach(Attachment::new(Self(keys.to_vec())));
-    }
 }
 
 impl Tradeoff {

@@ -9,9 +9,10 @@ use super::evidence::AFFORDABLE_EVENTS;
 use super::is_sensible;
 use super::timeouts::{Timeouts, USUAL};
 use super::trial::Replay;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::running::configured::AnyConfigured;
-use crate::running::run::{self, RunOptions, RunReport, Status};
+use crate::running::expectations::Status;
+use crate::running::run::{self, RunOptions, RunReport};
 use crate::running::weak::{self, WeakSetting};
 use faultlab_check::{Judged, PROGRESS, PropertyStatus, intern};
 use faultlab_core::engine::{Span, Time};
@@ -30,7 +31,7 @@ const LENGTHS: [u64; 8] = [1, 5, 20, 120, 600, 3_600, 21_600, 86_400];
 
 /// The settings that keep properties from happening, or else the length of the run. Those that are `known` have their causes.
 pub(super) fn causes(
-    file: &Common,
+    file: &Scenario,
     settings: &Arc<dyn AnyConfigured>,
     report: &RunReport,
     known: &[WeakSetting],

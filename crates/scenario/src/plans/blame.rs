@@ -9,8 +9,8 @@ use super::cured::Cured;
 use super::evidence::Replays;
 use super::explicit::explicit;
 use super::trial::{self, Replay, Violation};
-use crate::file::own::Common;
-use crate::pattern::tradeoff::{Harmless, Needs};
+use crate::file::Scenario;
+use crate::pattern::tradeoff::Needs;
 use crate::running::configured::AnyConfigured;
 use crate::running::run::RunReport;
 use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
@@ -21,7 +21,7 @@ use std::sync::Arc;
 pub(super) type Suspect = (WeakSetting, Weakness);
 
 /// The settings that are to blame, each with the properties that it has cost this run, the earliest first.
-pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
+pub(crate) fn settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
     let mut blamed = weak_settings(file, settings, report);
     if can_replay(file, &**settings) && without_bug(&**settings).is_none() {
         blamed.extend(absence::causes(file, settings, report, &blamed));
@@ -30,12 +30,12 @@ pub(crate) fn settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report:
 }
 
 /// A schedule names the events of one run, and real programs take too long.
-fn can_replay(file: &Common, settings: &dyn AnyConfigured) -> bool {
+fn can_replay(file: &Scenario, settings: &dyn AnyConfigured) -> bool {
     file.schedule.is_none() && !settings.about().runs_programs
 }
 
 /// Those among the settings that are known to give up a property.
-fn weak_settings(file: &Common, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
+fn weak_settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &RunReport) -> Vec<WeakSetting> {
     let mut violations = trial::violations(report);
     if violations.is_empty() {
         return Vec::new();
@@ -108,7 +108,7 @@ pub(super) fn suspects(scenario: &Cured, (property, time): Violation, report: &R
         false => past.schedule.is_some() || report.stats.writes_lost > 0,
     };
     let mut suspects = weak::settings(&past, &*scenario.settings);
-    let harmless = report.stats.attached::<Harmless>().map_or(&[][..], |Harmless(keys)| keys);
+    let harmless = &report.observations.harmless_settings;
     suspects.retain(|(weak, weakness)| {
         let needs = match weakness {
             Weakness::Tradeoff(tradeoff) if harmless.iter().any(|key| tradeoff.keys == [*key]) => return false,

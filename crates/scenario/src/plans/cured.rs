@@ -2,7 +2,7 @@
 
 use super::is_sensible;
 use crate::faults::table::FaultTable;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::tradeoff::Tradeoff;
 use crate::running::configured::AnyConfigured;
 use crate::running::weak::{self, Assumption, Weakness};
@@ -14,7 +14,7 @@ use toml::{Table, Value};
 /// A scenario for a replay.
 #[derive(Clone)]
 pub(super) struct Cured {
-    pub(super) file: Common,
+    pub(super) file: Scenario,
     pub(super) settings: Arc<dyn AnyConfigured>,
     /// The reasons of the weak settings that are gone.
     pub(super) removed: Vec<&'static str>,
@@ -23,7 +23,7 @@ pub(super) struct Cured {
 }
 
 impl Cured {
-    pub(super) fn new(file: Common, settings: Arc<dyn AnyConfigured>) -> Self {
+    pub(super) fn new(file: Scenario, settings: Arc<dyn AnyConfigured>) -> Self {
         Self { file, settings, removed: Vec::new(), outside: Vec::new() }
     }
 
@@ -123,8 +123,8 @@ impl Cured {
             choices.push(config.clone());
         }
         // Other settings may make no sense without these, as `retry_on` without `retries`.
-        for mistake in self.settings.with_config(&config).iter().flat_map(|settings| settings.mistakes(Span::ZERO)) {
-            let names = mistake.path.into_iter().skip(1).filter(|name| name.parse::<usize>().is_err());
+        for problem in self.settings.with_config(&config).iter().flat_map(|settings| settings.problems(Span::ZERO)) {
+            let names = problem.path.into_iter().skip(1).filter(|name| name.parse::<usize>().is_err());
             remove(&mut config, &Vec::from_iter(names).join("."));
             choices.push(config.clone());
         }
@@ -140,7 +140,7 @@ impl Cured {
     }
 
     /// Postponed faults, and the names of properties that other settings do not have, would count as mistakes.
-    pub(super) fn file_to_validate(&self) -> Common {
+    pub(super) fn file_to_validate(&self) -> Scenario {
         let mut file = self.file.clone();
         file.fault.retain(|fault| fault.at <= self.file.duration);
         file.expect = Default::default();
@@ -202,7 +202,7 @@ fn differences(prefix: &str, before: &Table, after: &Table, found: &mut Vec<Stri
 }
 
 /// Moves faults beyond the end. They stay in the list, so that the others keep their numbers, and with them their random targets.
-fn postpone(file: &mut Common, is_meant: impl Fn(&FaultTable) -> bool) {
+fn postpone(file: &mut Scenario, is_meant: impl Fn(&FaultTable) -> bool) {
     let never = file.duration.times(2);
     file.fault.iter_mut().filter(|fault| is_meant(fault)).for_each(|fault| fault.at = never);
 }

@@ -6,7 +6,7 @@
 use crate::faults::kinds::Whom;
 use crate::faults::table::FaultTable;
 use crate::faults::times::{MOST_FAULTS, begin_times};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::running::blueprint::Blueprint;
 use crate::running::configured::AnyConfigured;
 use crate::running::effects::EVERY_FAULT;
@@ -14,7 +14,7 @@ use crate::tables::select::Selector;
 use faultlab_core::sim::fault::Targets;
 
 /// The scenario with the faults of its run, `targets` saying which nodes each of them affected.
-pub(crate) fn explicit(file: &Common, settings: &dyn AnyConfigured, targets: &[Vec<Vec<String>>]) -> Common {
+pub(crate) fn explicit(file: &Scenario, settings: &dyn AnyConfigured, targets: &[Vec<Vec<String>>]) -> Scenario {
     let run = Blueprint::of(file, &settings.about(), settings.nodes(), file.seed);
     let mut single: Vec<FaultTable> = run.timetable.iter().flat_map(|table| singles(table, file)).collect();
     for (fault, groups) in single.iter_mut().zip(targets) {
@@ -30,7 +30,7 @@ pub(crate) fn explicit(file: &Common, settings: &dyn AnyConfigured, targets: &[V
 }
 
 /// Allows faults to affect nothing.
-pub(super) fn allow_misses(file: &mut Common) {
+pub(super) fn allow_misses(file: &mut Scenario) {
     let name = EVERY_FAULT.name.to_owned();
     if !file.expect.ignores.contains(&name) && !file.expect.violates.contains(&name) {
         file.expect.ignores.push(name);
@@ -38,7 +38,7 @@ pub(super) fn allow_misses(file: &mut Common) {
 }
 
 /// A fault for each time that it begins.
-fn singles(table: &FaultTable, file: &Common) -> Vec<FaultTable> {
+fn singles(table: &FaultTable, file: &Scenario) -> Vec<FaultTable> {
     let moments = begin_times(table, file.duration).take(MOST_FAULTS);
     moments.map(|at| FaultTable { at, every: None, until: None, ..table.clone() }).collect()
 }

@@ -30,7 +30,7 @@ mod zombies;
 use super::faults::spread::log_uniform;
 use super::faults::targets::Candidates;
 use super::faults::times::{MOST_FAULTS, begin_times};
-use super::file::own::Common;
+use super::file::Scenario;
 use super::pattern::Tolerance;
 use super::pattern::class::Class;
 use super::running::configured::AnyConfigured;
@@ -68,13 +68,13 @@ enum Quantity {
 
 /// The plan that `seed` leads to in `class`: a scenario with settings of its own. What the file `said` stays.
 pub(super) fn draw(
-    file: &Common,
+    file: &Scenario,
     settings: &Arc<dyn AnyConfigured>,
     said: &Table,
     class: Class,
     orders: Orders,
     seed: u64,
-) -> (Common, Arc<dyn AnyConfigured>) {
+) -> (Scenario, Arc<dyn AnyConfigured>) {
     let mut plan = file.clone();
     plan.seed = seed;
     if class != Class::Written || seed != file.seed {
@@ -158,7 +158,7 @@ fn expect_less(expect: &mut Expect, claims: &[Property]) {
 
 /// Faults of all kinds, each by itself, and clocks that are wrong.
 fn troubles(
-    plan: &mut Common,
+    plan: &mut Scenario,
     class: Class,
     targets: &Candidates,
     tolerance: Tolerance,
@@ -184,7 +184,7 @@ fn troubles(
 
 /// Other disks.
 fn disks(
-    plan: &mut Common,
+    plan: &mut Scenario,
     settings: &dyn AnyConfigured,
     tolerance: Tolerance,
     disk: &mut Stream,
@@ -207,7 +207,7 @@ fn disks(
 }
 
 /// Whether a plan does not contradict itself.
-fn is_sensible(plan: &Common, settings: &dyn AnyConfigured) -> bool {
+fn is_sensible(plan: &Scenario, settings: &dyn AnyConfigured) -> bool {
     validate::problems(plan, settings, &|_| 0..0).is_empty()
 }
 
@@ -229,7 +229,7 @@ const ON_CRASH: [OnCrashSetting; 6] = [
 ];
 
 /// When the drawn faults are over: early enough for what the file expects to settle, and to see what they have done.
-fn quiet_from(file: &Common) -> Span {
+fn quiet_from(file: &Scenario) -> Span {
     let tail = file.expect.settles_within.unwrap_or(Span::ZERO).as_nanos().max(file.duration.as_nanos() / 5);
     Span::from_nanos(file.duration.as_nanos().saturating_sub(tail))
 }

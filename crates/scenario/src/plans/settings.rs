@@ -5,7 +5,7 @@
 
 use super::timeouts::{self, Timeouts};
 use super::{Quantity, is_sensible};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::class::Class;
 use crate::pattern::tradeoff::Tradeoff;
 use crate::running::configured::AnyConfigured;
@@ -20,8 +20,8 @@ const DRAWS: usize = 32;
 
 /// Other settings of the pattern, and then another load that fits them. `plan` is `file` with another network.
 pub(super) fn draw(
-    file: &Common,
-    plan: &Common,
+    file: &Scenario,
+    plan: &Scenario,
     own: &Arc<dyn AnyConfigured>,
     class: Class,
     rng: &dyn Fn(Quantity) -> Stream,
@@ -76,7 +76,7 @@ fn deployment(own: &dyn AnyConfigured, drawn: &dyn AnyConfigured) -> Table {
 }
 
 /// Whether the drawn settings have a tradeoff that the file has not, against a property by which they are judged.
-fn gives_up_more(file: &Common, own: &dyn AnyConfigured, drawn: &dyn AnyConfigured) -> bool {
+fn gives_up_more(file: &Scenario, own: &dyn AnyConfigured, drawn: &dyn AnyConfigured) -> bool {
     let known = weak::tradeoffs(file, own);
     let mut new: Vec<Tradeoff> = weak::tradeoffs(file, drawn);
     new.retain(|tradeoff| !known.iter().any(|known| known.reason == tradeoff.reason));

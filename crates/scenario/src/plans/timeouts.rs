@@ -3,7 +3,7 @@
 //! Patterns draw their timeouts for the default network. On a slower one, every request would time out. So all timeouts grow with the
 //! round trip, by the same factor, which keeps a heartbeat shorter than the election timeout.
 
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::tables::latency::Latency;
 use faultlab_core::engine::{ByteRate, Span, SpanRange};
 use toml::{Table, Value};
@@ -20,7 +20,7 @@ const CAUSES: [(&str, &str); 5] =
 
 /// How long a request, its write and its answer take on the slowest link, each at its 99th percentile. `None` if the file leaves all
 /// this to the defaults.
-pub(super) fn round_trip(file: &Common, said: &Table) -> Option<Span> {
+pub(super) fn round_trip(file: &Scenario, said: &Table) -> Option<Span> {
     if !CAUSES.iter().any(|(section, key)| said.get(*section).is_some_and(|section| section.get(key).is_some())) {
         return None;
     }

@@ -2,7 +2,8 @@
 
 use super::cured::Cured;
 use crate::pattern::premises::UNSOUND_DISK;
-use crate::running::run::{self, RunOptions, RunReport, Status};
+use crate::running::expectations::Status;
+use crate::running::run::{self, RunOptions, RunReport};
 use crate::running::weak::WeakSetting;
 use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Time;

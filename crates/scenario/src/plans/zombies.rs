@@ -11,7 +11,7 @@ use crate::faults::kinds::messages::DelayTable;
 use crate::faults::spread::log_uniform;
 use crate::faults::table::FaultTable;
 use crate::faults::targets::Candidates;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::Tolerance;
 use crate::tables::machines::ClockTable;
 use crate::tables::select::Selector;
@@ -22,7 +22,7 @@ use faultlab_core::sim::fault::Targets;
 /// Draws such combinations, one after the other, which are over at `end`, and the clocks that they need. In half of the plans servers
 /// restart meanwhile, as `restarts` says: what they have forgotten by then may mislead those that remember.
 pub(super) fn draw(
-    plan: &mut Common,
+    plan: &mut Scenario,
     targets: &Candidates,
     tolerance: Tolerance,
     end: Span,
@@ -62,7 +62,7 @@ pub(super) fn draw(
 
 /// Makes the clocks of all servers fast, and says how much a fault may slow one down, so that all stay within `bound`. None if
 /// there is no room, or if the file has clocks of its own.
-fn clocks(plan: &mut Common, targets: &Candidates, bound: Share) -> Option<Drift> {
+fn clocks(plan: &mut Scenario, targets: &Candidates, bound: Share) -> Option<Drift> {
     if bound == Share::NEVER || !plan.clock.is_empty() {
         return None;
     }

@@ -8,7 +8,7 @@ use crate::faults::nemesis;
 use crate::faults::table::FaultTable;
 use crate::faults::times::{begin_times, latest_restart, longest_wait};
 use crate::file::OperationTable;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::about::About;
 use crate::tables::expect::{Bound, Limit};
 use crate::tables::network::{LinkTable, NetworkTable};
@@ -68,7 +68,7 @@ pub(crate) struct Blueprint {
 
 impl Blueprint {
     /// The run of a valid scenario under `seed`. `nodes` are those of its pattern.
-    pub(crate) fn of(file: &Common, about: &About, mut nodes: Vec<NodeInfo>, seed: u64) -> Self {
+    pub(crate) fn of(file: &Scenario, about: &About, mut nodes: Vec<NodeInfo>, seed: u64) -> Self {
         place_in_regions(&mut nodes, &file.regions);
         let timetable = timetable(file, about, &nodes, seed);
         let (faults, moments, late_copies) = faults(&timetable, file.duration);
@@ -186,7 +186,7 @@ fn faults(tables: &[FaultTable], duration: Span) -> (Vec<Fault>, Of<Moment>, Of<
 }
 
 /// All faults of a run: those that the file says, then those that its nemesis draws.
-fn timetable(file: &Common, about: &About, nodes: &[NodeInfo], seed: u64) -> Vec<FaultTable> {
+fn timetable(file: &Scenario, about: &About, nodes: &[NodeInfo], seed: u64) -> Vec<FaultTable> {
     let servers = nodes.iter().filter(|info| !info.client).count() as u32;
     let run = nemesis::Run {
         seed,
@@ -201,7 +201,7 @@ fn timetable(file: &Common, about: &About, nodes: &[NodeInfo], seed: u64) -> Vec
 }
 
 /// When the last fault ends; one that never ends counts from its beginning.
-pub(crate) fn settled(file: &Common) -> Span {
+pub(crate) fn settled(file: &Scenario) -> Span {
     let ends = file.fault.iter().map(|fault| {
         let last = begin_times(fault, file.duration).last().unwrap_or(fault.at);
         last + longest_wait(fault, file.duration) + fault.lasts.unwrap_or(Span::ZERO) + latest_restart(fault)
@@ -211,7 +211,7 @@ pub(crate) fn settled(file: &Common) -> Span {
 }
 
 /// What the file says of single nodes for the whole run.
-fn machines(file: &Common, infos: &[NodeInfo]) -> NodeSettings {
+fn machines(file: &Scenario, infos: &[NodeInfo]) -> NodeSettings {
     let ids = |selector: &Selector| selector.fixed_nodes(infos).unwrap_or_default().into_iter();
     let id = |index: usize| NodeId(index as u32);
     let clocks = file.clock.iter().flat_map(|clock| ids(&clock.node).map(|at| (id(at), clock.offset, clock.drift)));

@@ -1,7 +1,7 @@
 //! A pattern with its settings, behind a trait that names no type of the pattern.
 //!
 //! Most of what is done with a scenario concerns its network, disks and faults, not its pattern. That code works on
-//! [`Common`](crate::file::own::Common), asks [`AnyConfigured`] for the rest, and is compiled once. What this file contains
+//! [`Scenario`](crate::file::Scenario), asks [`AnyConfigured`] for the rest, and is compiled once. What this file contains
 //! is compiled again for each pattern, so it does no more than call the pattern and hand on what it gets.
 
 use super::blueprint::Blueprint;
@@ -12,7 +12,7 @@ use crate::pattern::added::Added;
 use crate::pattern::class::Class;
 use crate::pattern::gauge::Watch;
 use crate::pattern::premises::Premises;
-use crate::pattern::settings::{Mistake, NoSettings, SettingProblem, Settings};
+use crate::pattern::settings::{NoSettings, SettingProblem, Settings};
 use crate::pattern::tradeoff::Tradeoff;
 use crate::pattern::{Pattern, Tolerance};
 use crate::reading::findings::Findings;
@@ -44,10 +44,9 @@ pub(crate) enum Refusal {
 /// A pattern with its settings.
 pub(crate) trait AnyConfigured: Send + Sync {
     fn about(&self) -> About;
-    /// What is wrong with the settings. The other methods need settings without problems.
-    fn problems(&self) -> Vec<SettingProblem>;
-    /// The same where it concerns names that the file chooses, or a network whose messages take at least so long.
-    fn mistakes(&self, latency: Span) -> Vec<Mistake>;
+    /// What is wrong with the settings, on a network whose messages take at least so long. The other methods need settings without
+    /// problems.
+    fn problems(&self, latency: Span) -> Vec<SettingProblem>;
     /// The servers and clients, before they are placed in regions.
     fn nodes(&self) -> Vec<NodeInfo>;
     /// The pattern's own properties.
@@ -164,12 +163,8 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
         About::of::<P>()
     }
 
-    fn problems(&self) -> Vec<SettingProblem> {
-        P::problems(&self.config, &self.load)
-    }
-
-    fn mistakes(&self, latency: Span) -> Vec<Mistake> {
-        P::mistakes(&self.config, &self.load, latency)
+    fn problems(&self, latency: Span) -> Vec<SettingProblem> {
+        P::problems_under(&self.config, &self.load, latency)
     }
 
     fn nodes(&self) -> Vec<NodeInfo> {

@@ -2,15 +2,14 @@
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
-use super::run::add_reason;
 use super::simulation::{Keep, Ran};
-use crate::file::own::Common;
-use faultlab_check::{Judged, Kind, PropertyStatus, Reasons};
+use crate::file::Scenario;
+use faultlab_check::{Judged, Kind, PropertyStatus};
 use faultlab_core::sim::fault::{Action, Targets};
 
 /// A system that is at its limit may end badly whatever happens to it. So an unexpected failure to recover is unknown if the monitor
 /// doubts the control run too.
-pub(super) fn doubt_recovery(file: &Common, settings: &dyn AnyConfigured, run: &Blueprint, ran: &mut Ran) {
+pub(super) fn doubt_recovery(file: &Scenario, settings: &dyn AnyConfigured, run: &Blueprint, ran: &mut Ran) {
     let is_suspect = |Judged { claim, standing }: &Judged| {
         let mut named = file.expect.violates.iter().chain(&file.expect.ignores);
         claim.kind == Kind::Settles
@@ -29,10 +28,10 @@ pub(super) fn doubt_recovery(file: &Common, settings: &dyn AnyConfigured, run: &
         fault.action = Action::Pause(Targets::Named(Vec::new()));
     }
     let control = settings.run(&harmless, Keep::Nothing, false);
-    for (name, why) in control.stats.attached::<Reasons>().into_iter().flat_map(|reasons| &reasons.0) {
-        if let Some(judged) = ran.judged.iter_mut().find(|judged| judged.claim.name == *name && is_suspect(judged)) {
+    for (name, why) in control.observations.unknown {
+        if let Some(judged) = ran.judged.iter_mut().find(|judged| judged.claim.name == name && is_suspect(judged)) {
             judged.standing = PropertyStatus::Unknown;
-            add_reason(&mut ran.stats, name, format!("a control run without the faults is undecided: {why}"));
+            ran.observations.unknown.push((name, format!("a control run without the faults is undecided: {why}")));
         }
     }
 }

@@ -6,7 +6,7 @@
 
 use crate::faults::table::FaultTable;
 use crate::faults::times::begin_times;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use faultlab_check::{Judged, Kind, Property, PropertyStatus};
 use faultlab_core::engine::Span;
 use faultlab_core::sim::FaultEffect;
@@ -54,7 +54,7 @@ pub struct DrawnFault {
 
 /// The faults that a nemesis drew, which follow those of the file in the timetable; `targets` has the nodes that each
 /// fault affected.
-pub(crate) fn drawn(file: &Common, timetable: &[FaultTable], targets: &[Vec<Vec<String>>]) -> Vec<DrawnFault> {
+pub(crate) fn drawn(file: &Scenario, timetable: &[FaultTable], targets: &[Vec<Vec<String>>]) -> Vec<DrawnFault> {
     let own: usize = file.fault.iter().map(|fault| begin_times(fault, file.duration).count()).sum();
     let tables = timetable.iter().skip(file.fault.len());
     let fault = |(table, groups): (&FaultTable, &Vec<Vec<String>>)| {
@@ -65,7 +65,7 @@ pub(crate) fn drawn(file: &Common, timetable: &[FaultTable], targets: &[Vec<Vec<
 }
 
 /// Sums up, for each fault of the file, what became of its repetitions.
-pub(super) fn reports(file: &Common, mut effects: impl Iterator<Item = FaultEffect>) -> Vec<FaultReport> {
+pub(super) fn reports(file: &Scenario, mut effects: impl Iterator<Item = FaultEffect>) -> Vec<FaultReport> {
     let report = |fault: &FaultTable| {
         let name = fault.kinds().next()?.name;
         let mut report = FaultReport { name, at: fault.at, begun: 0, struck_nobody: 0 };

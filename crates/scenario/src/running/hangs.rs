@@ -5,9 +5,8 @@
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
-use super::run::add_reason;
 use super::simulation::{Keep, Ran};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use faultlab_check::{Judged, Property, PropertyStatus};
 use faultlab_core::engine::Span;
 use faultlab_core::sim::End;
@@ -22,7 +21,7 @@ pub const NO_HANG: Property = Property::always(
 const MIN_OVERTIME: Span = Span::from_secs(600);
 
 /// Adds the property as unknown if operations never end, and neither a fault nor another property explains it.
-pub(super) fn doubt_waiting(file: &Common, settings: &dyn AnyConfigured, seed: u64, ran: &mut Ran) {
+pub(super) fn doubt_waiting(file: &Scenario, settings: &dyn AnyConfigured, seed: u64, ran: &mut Ran) {
     let is_good = |it: &Judged| matches!(it.standing, PropertyStatus::Held | PropertyStatus::Happened(_));
     let is_healthy = ran.healed.is_some() && ran.are_all_up && ran.are_clients_up;
     let is_suspect = ran.stats.stuck() > 0 && is_healthy && ran.end == End::Finished && ran.judged.iter().all(is_good);
@@ -38,11 +37,8 @@ pub(super) fn doubt_waiting(file: &Common, settings: &dyn AnyConfigured, seed: u
     let (open, bins) = (stats.open(), stats.series.bins());
     let has_halted = bins[bins.len() * 9 / 10..].iter().all(|bin| bin.latency.count() + bin.failed + bin.unknown == 0);
     if open > 0 && has_halted {
-        add_reason(
-            &mut ran.stats,
-            NO_HANG.name,
-            format!("operations that are still open if the run goes on for {overtime}: {open}"),
-        );
+        let why = format!("operations that are still open if the run goes on for {overtime}: {open}");
+        ran.observations.unknown.push((NO_HANG.name, why));
         ran.judged.push(Judged { claim: NO_HANG, standing: PropertyStatus::Unknown });
     }
 }

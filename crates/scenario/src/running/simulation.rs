@@ -4,14 +4,14 @@ use super::blueprint::Blueprint;
 use crate::pattern::gauge::Watch;
 use crate::pattern::observer::Observer;
 use faultlab_check::exhaustive::replay::Replay;
-use faultlab_check::{Judge, Judged, Monitor, Progress, Settling};
+use faultlab_check::{Judge, Judged, Monitor, Observations, Progress, Settling};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Recorder, Sink, Track};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::workload::{Asking, Load};
-use faultlab_core::sim::{Attachment, Cluster, End, FaultEffect, Setup, Stats, World};
+use faultlab_core::sim::{Cluster, End, FaultEffect, Setup, Stats, World};
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::graph::CallGraph;
@@ -39,6 +39,9 @@ pub(crate) struct Ran {
     pub(super) ended: Time,
     pub(crate) judged: Vec<Judged>,
     pub(crate) stats: Stats,
+    pub(super) observations: Observations,
+    pub(super) graph: Option<CallGraph>,
+    pub(super) drawing: Option<Drawing>,
     pub(super) digest: Digest,
     pub(crate) fault_effects: Vec<FaultEffect>,
     pub(super) last_record: RecordId,
@@ -182,7 +185,7 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         }
     }
     let history = if keep == Keep::Nothing { None } else { judge.history().cloned() };
-    let (judged, remarks, mut attachments) = judge.conclude_with_attachments(&world);
+    let (judged, remarks, observations) = judge.conclude(&world);
     let recorder = world.sink_mut::<Recorder>().map(|recorder| std::mem::replace(recorder, Recorder::new(0)));
     let kept = recorder.map(|recorder| Kept {
         recorder,
@@ -190,9 +193,9 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         gauges: watch.map(Watch::tracks).unwrap_or_default(),
         history,
     });
-    attachments.extend(observer.map(|observer| Attachment::new(observer.finish(&world))));
-    attachments.extend(painter.map(|painter| Attachment::new(painter.finish(&world).until(world.until()))));
-    let mut ran = Ran {
+    Ran {
+        graph: observer.map(|observer| observer.finish(&world)),
+        drawing: painter.map(|painter| painter.finish(&world).until(world.until())),
         // Only a cutoff or a cancellation leaves a world that has not ended.
         end: world.end().unwrap_or(End::EventLimit),
         ended: world.now(),
@@ -206,10 +209,9 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         are_clients_up: world.ids().all(|id| !world.info(id).client || world.is_up(id)),
         rolled_back: world.ids().find(|id| world.rollbacks(*id) > 0).map(|id| world.info(id).name.clone()),
         kept,
-        stats: world.into_stats().with_remarks(remarks),
-    };
-    ran.stats.attach(attachments);
-    ran
+        stats: world.into_stats().with_remarks(remarks).with_max_uptime(observations.max_uptime),
+        observations,
+    }
 }
 
 /// The targets of each fault of a run, in groups.

@@ -3,7 +3,8 @@
 //! Nothing in it depends on the machine or the clock on its wall, so the same run leaves the same bytes.
 
 use super::effects::{DrawnFault, FaultReport};
-use super::run::{Expectation, PropertyReport, RunReport, Status};
+use super::expectations::{Expectation, PropertyReport, Status};
+use super::run::RunReport;
 use crate::pattern::gauge::GaugeReport;
 use crate::pattern::purpose::Purpose;
 use faultlab_check::PropertyStatus;

@@ -2,7 +2,7 @@
 
 use crate::faults::kinds::{Drawn, Whom};
 use crate::faults::table::FaultTable;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use faultlab_core::engine::Share;
 use faultlab_core::sim::fault::Fault;
 use faultlab_core::sim::{FaultEffect, Stats};
@@ -37,7 +37,7 @@ pub fn names_target(key: &str) -> bool {
 /// How many faults of each kind had an effect. Random losses, duplicates and reorderings on the network count as one
 /// each if they occurred at all, and so do disks that always lie. Kinds that did not occur are left out.
 pub(crate) fn of(
-    file: &Common,
+    file: &Scenario,
     faults: &[Fault],
     fault_effects: &[FaultEffect],
     stats: &Stats,

@@ -5,7 +5,7 @@ use super::configured::AnyConfigured;
 use crate::faults::nemesis::Kind as Random;
 use crate::faults::table::FaultTable;
 use crate::faults::times::{begin_times, longest_wait};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::tradeoff::{Hazard, Tradeoff};
 use crate::tables::machines::{ClockTable, OnCrashSetting};
 use crate::tables::select::Selector;
@@ -65,7 +65,7 @@ pub(crate) enum Assumption {
 }
 
 /// All weak settings of a scenario.
-pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<(WeakSetting, Weakness)> {
+pub(crate) fn settings(file: &Scenario, settings: &dyn AnyConfigured) -> Vec<(WeakSetting, Weakness)> {
     let mut judged = settings.properties();
     judged.push(NO_PANIC);
     judged.retain(|property| !file.expect.ignores.iter().any(|name| name == property.name));
@@ -91,13 +91,13 @@ pub(crate) fn settings(file: &Common, settings: &dyn AnyConfigured) -> Vec<(Weak
 }
 
 /// The tradeoffs of the pattern that apply to a scenario.
-pub(crate) fn tradeoffs(file: &Common, settings: &dyn AnyConfigured) -> Vec<Tradeoff> {
+pub(crate) fn tradeoffs(file: &Scenario, settings: &dyn AnyConfigured) -> Vec<Tradeoff> {
     let mut all = settings.tradeoffs();
     all.retain(|tradeoff| tradeoff.applies && tradeoff.hazard.is_none_or(|hazard| has(file, settings, hazard)));
     all
 }
 
-fn broken_assumptions(file: &Common, settings: &dyn AnyConfigured) -> impl Iterator<Item = Assumption> {
+fn broken_assumptions(file: &Scenario, settings: &dyn AnyConfigured) -> impl Iterator<Item = Assumption> {
     let any_fault = |is: fn(&FaultTable) -> bool| file.fault.iter().any(is);
     let all = [
         (Assumption::Barrier, !file.disk.barrier),
@@ -140,7 +140,7 @@ impl Assumption {
     }
 }
 
-fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
+fn has(file: &Scenario, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
     let draws = |kind: Random| {
         file.nemesis.as_ref().is_some_and(|nemesis| {
             nemesis.kinds.contains(&kind) || nemesis.phase.iter().any(|phase| phase.kinds.contains(&kind))
@@ -188,7 +188,7 @@ fn has(file: &Common, settings: &dyn AnyConfigured, hazard: Hazard) -> bool {
 }
 
 /// Whether the run is longer than this on the fastest of its clocks.
-fn outlasts(file: &Common, settings: &dyn AnyConfigured, length: Span) -> bool {
+fn outlasts(file: &Scenario, settings: &dyn AnyConfigured, length: Span) -> bool {
     let has_drift = !file.clock.is_empty() || file.fault.iter().any(|fault| fault.clock_drift.is_some());
     let fastest = if has_drift { drifts(file, settings.nodes()).into_iter().max().unwrap_or(0) } else { 0 };
     file.duration + (file.duration / 1_000_000).times(fastest.max(0).unsigned_abs()) > length
@@ -196,7 +196,7 @@ fn outlasts(file: &Common, settings: &dyn AnyConfigured, length: Span) -> bool {
 
 /// The drifts that clocks can have, in parts per million. A fault adds to the drift that a clock has already, so it may also
 /// take some away: a sweep makes a clock 40 % fast, and then slows it down by 80 %.
-fn drifts(file: &Common, mut nodes: Vec<NodeInfo>) -> Vec<i64> {
+fn drifts(file: &Scenario, mut nodes: Vec<NodeInfo>) -> Vec<i64> {
     place_in_regions(&mut nodes, &file.regions);
     let end = |fault: &FaultTable| {
         let last = begin_times(fault, file.duration).last().unwrap_or(fault.at);
@@ -243,7 +243,7 @@ impl fmt::Display for Named<'_> {
 }
 
 /// Settings with their values, and the profile if it is their origin.
-pub(crate) fn written(keys: &[&str], file: &Common, settings: &dyn AnyConfigured) -> String {
+pub(crate) fn written(keys: &[&str], file: &Scenario, settings: &dyn AnyConfigured) -> String {
     let tables = settings.whole_tables();
     // Of several services, a `*` means those whose value is not the default.
     let one = |key: &&str| {

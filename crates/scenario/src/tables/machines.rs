@@ -13,7 +13,7 @@ const LONGEST_WORK: Span = Span::from_secs(10);
 /// How fast servers are.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct NodesTable {
+pub(crate) struct NodesTable {
     /// How long a server is busy with one input, at most "10s". Its messages leave afterwards, and inputs that arrive
     /// in the meantime wait in its inbox. A server handles at most 1 / `work` inputs a second. Default "0s".
     pub work: Span,
@@ -37,7 +37,7 @@ pub enum OnCrashSetting {
 /// A clock that is off, or runs fast or slow, throughout the run.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ClockTable {
+pub(crate) struct ClockTable {
     /// The nodes: a name or glob, a list of them, "all", or { region = ".." }. If several match a node, the last one
     /// counts.
     pub node: Selector,

@@ -1,7 +1,7 @@
 //! Bounds of a check that contradict each other, and schedules that no run can follow.
 
 use super::{Collector, no_such_node, node_names};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::about::About;
 use crate::reading::diagnostic::help_for;
 use crate::tables::check::{CheckTable, Clocks, Most};
@@ -12,7 +12,7 @@ use faultlab_core::engine::trace::NodeInfo;
 const MOST_STEPS: usize = 20_000;
 
 /// What is wrong with `[check]`.
-pub(super) fn bounds(file: &Common, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
+pub(super) fn bounds(file: &Scenario, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let Some(check) = &file.check else { return };
     let fifo = file.network.fifo || file.network.link.iter().any(|link| link.fifo == Some(true));
     let mut refuse = |wrong: bool, key, message: &str, help: &str| {
@@ -64,7 +64,7 @@ fn selectors(check: &CheckTable, infos: &[NodeInfo], found: &mut Collector<'_>) 
 }
 
 /// What is wrong with `[schedule]`.
-pub(super) fn schedule(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
+pub(super) fn schedule(file: &Scenario, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let Some(schedule) = &file.schedule else { return };
     if !file.fault.is_empty() || file.nemesis.is_some() || file.expect.settle.is_some() {
         let help = "leave out [[fault]], [nemesis] and `settle`, or the schedule";

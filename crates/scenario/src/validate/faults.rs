@@ -4,7 +4,7 @@ use super::{Collector, no_such_node};
 use crate::faults::kinds::{FaultKind, Tables, Whom, messages};
 use crate::faults::table::FaultTable;
 use crate::faults::times::{MOST_FAULTS, begin_times};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::about::About;
 use crate::reading::diagnostic::help_for;
 use crate::tables::network;
@@ -16,7 +16,7 @@ use faultlab_core::sim::fault::Targets;
 use faultlab_core::sim::some_of::SomeOf;
 
 /// What is wrong with faults whatever the cluster.
-pub(super) fn timetables(file: &Common, about: &About, found: &mut Collector<'_>) {
+pub(super) fn timetables(file: &Scenario, about: &About, found: &mut Collector<'_>) {
     for (place, message, help) in network::problems(&file.network) {
         found.add(&place.iter().map(String::as_str).collect::<Vec<_>>(), message, help);
     }
@@ -66,7 +66,7 @@ fn keys(kinds: impl Iterator<Item = &'static FaultKind>) -> Vec<&'static str> {
 }
 
 /// Whether the faults begin more often than a run allows. Then nothing else about them is worth a look.
-pub(super) fn too_many(file: &Common, found: &mut Collector<'_>) -> bool {
+pub(super) fn too_many(file: &Scenario, found: &mut Collector<'_>) -> bool {
     let begin = file.fault.iter().flat_map(|fault| begin_times(fault, file.duration));
     let too_many = begin.take(MOST_FAULTS + 1).count() > MOST_FAULTS;
     if too_many {
@@ -77,7 +77,7 @@ pub(super) fn too_many(file: &Common, found: &mut Collector<'_>) -> bool {
 }
 
 /// Faults of nodes that another fault has taken down by then, where the file says so: both name the same nodes.
-fn contradictions(file: &Common, found: &mut Collector<'_>) {
+fn contradictions(file: &Scenario, found: &mut Collector<'_>) {
     let end = |fault: &FaultTable| fault.lasts.map_or(Span::MAX, |lasts| fault.at + lasts);
     // For each set of nodes: when it crashes, in order, and which of the crashes up to then lasts longest.
     let mut crashes: OrderedMap<&[String], Vec<(Span, &FaultTable)>> = OrderedMap::new();
@@ -154,7 +154,7 @@ fn timetable<'a>(
 }
 
 /// Faults that select no node of this cluster.
-pub(super) fn victims(file: &Common, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
+pub(super) fn victims(file: &Scenario, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
     for (index, fault) in file.fault.iter().enumerate() {
         let fault_number = index.to_string();
         groups(&fault_number, fault.partition.as_deref().unwrap_or_default(), infos, found);

@@ -1,13 +1,13 @@
 //! Settings of nodes, disks and clocks that cannot be meant.
 
 use super::{Collector, no_such_node};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::tables::machines;
 use crate::tables::select::Selector;
 use faultlab_core::engine::trace::NodeInfo;
 
 /// What is wrong with settings whatever the cluster.
-pub(super) fn settings(file: &Common, found: &mut Collector<'_>) {
+pub(super) fn settings(file: &Scenario, found: &mut Collector<'_>) {
     for (place, message, help) in machines::problems(&file.nodes, &file.disk) {
         found.add(place, message, help);
     }
@@ -20,7 +20,7 @@ pub(super) fn settings(file: &Common, found: &mut Collector<'_>) {
 }
 
 /// Settings for nodes that this cluster does not have.
-pub(super) fn owners(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
+pub(super) fn owners(file: &Scenario, infos: &[NodeInfo], found: &mut Collector<'_>) {
     if let Some(selector) = &file.disk.lying_sync {
         owner(&["disk", "lying_sync"], selector, "a disk", infos, found);
     }

@@ -7,7 +7,7 @@ mod nemesis;
 mod operations;
 pub(super) mod story;
 
-use super::file::own::Common;
+use super::file::Scenario;
 use super::pattern::about::About;
 use super::reading::diagnostic::{Problem, help_for};
 use super::running::blueprint;
@@ -18,7 +18,7 @@ use super::tables::expect::Limit;
 use super::tables::measure::Unit;
 use super::tables::select::Selector;
 use faultlab_check::exhaustive::replay::{FOLLOWED, LIVE};
-use faultlab_check::former;
+use faultlab_check::migrate;
 use faultlab_check::{NO_PANIC, PROGRESS, SETTLING};
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::sim::fault::Targets;
@@ -40,15 +40,12 @@ impl Collector<'_> {
 }
 
 /// All that is wrong with a scenario that could be read.
-pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, locate: Locate<'_>) -> Vec<Problem> {
+pub(super) fn problems(file: &Scenario, settings: &dyn AnyConfigured, locate: Locate<'_>) -> Vec<Problem> {
     let about = settings.about();
     let mut found = Collector { locate, problems: Vec::new() };
-    for problem in settings.problems() {
-        found.add(&problem.path, problem.message, problem.help);
-    }
-    for mistake in settings.mistakes(file.network.latency.distribution().draw(0)) {
-        let path: Vec<&str> = mistake.path.iter().map(String::as_str).collect();
-        found.add(&path, mistake.message, mistake.help);
+    for problem in settings.problems(file.network.latency.distribution().draw(0)) {
+        let path: Vec<&str> = problem.path.iter().map(String::as_str).collect();
+        found.add(&path, problem.message, problem.help);
     }
     let settings_are_sane = found.problems.is_empty();
     if file.title.trim().is_empty() {
@@ -126,7 +123,7 @@ fn regions(regions: &std::collections::BTreeMap<String, Vec<String>>, infos: &[N
     }
 }
 
-fn links(file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
+fn links(file: &Scenario, infos: &[NodeInfo], found: &mut Collector<'_>) {
     for (index, link) in file.network.link.iter().enumerate() {
         for (end, selector) in [("from", &link.from), ("to", &link.to)] {
             let place = ["network", "link", &index.to_string(), end];
@@ -172,10 +169,10 @@ fn no_such_node(place: &[&str], selector: &Selector, infos: &[NodeInfo], found: 
     found.add(place, message, help);
 }
 
-fn expectations(file: &Common, properties: Option<Vec<&str>>, about: &About, found: &mut Collector<'_>) {
+fn expectations(file: &Scenario, properties: Option<Vec<&str>>, about: &About, found: &mut Collector<'_>) {
     for (key, names) in [("violates", &file.expect.violates), ("ignores", &file.expect.ignores)] {
         for (index, name) in names.iter().enumerate() {
-            let is_meant = |property: &&str| former::means(about.former_properties, name, property);
+            let is_meant = |property: &&str| migrate::means(about.former_properties, name, property);
             if let Some(properties) = properties.as_ref().filter(|properties| !properties.iter().any(is_meant)) {
                 // A real program names properties of its own while it runs, and a test in Rust adds them.
                 let is_misspelt = properties.iter().any(|known| strsim::damerau_levenshtein(name, known) == 1);

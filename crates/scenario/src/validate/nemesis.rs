@@ -4,7 +4,7 @@ use super::Collector;
 use super::faults::victim;
 use crate::faults::nemesis::{Kind, NemesisTable, Run};
 use crate::faults::times::MOST_FAULTS;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::pattern::about::About;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::trace::NodeInfo;
@@ -16,7 +16,7 @@ const SHORTEST_GAP: Span = Span::from_millis(1);
 const MOST_GAPS: u64 = 100_000_000;
 
 /// What is wrong with the nemesis in this cluster.
-pub(super) fn problems(file: &Common, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
+pub(super) fn problems(file: &Scenario, about: &About, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let Some(nemesis) = &file.nemesis else { return };
     let before = found.problems.len();
     times(nemesis, file.duration, found);
@@ -103,7 +103,7 @@ fn kinds(nemesis: &NemesisTable, found: &mut Collector<'_>) {
 }
 
 /// Kinds that can do nothing in this cluster.
-fn without_effect(nemesis: &NemesisTable, file: &Common, infos: &[NodeInfo], found: &mut Collector<'_>) {
+fn without_effect(nemesis: &NemesisTable, file: &Scenario, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let all = || nemesis.kinds.iter().chain(nemesis.phase.iter().flat_map(|phase| &phase.kinds));
     let servers = infos.iter().filter(|info| !info.client).count();
     if servers < 4 && all().any(|kind| *kind == Kind::Ring) {

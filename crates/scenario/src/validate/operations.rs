@@ -1,13 +1,13 @@
 //! Operations that no client can perform.
 
 use super::{Collector, node_names};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::reading::diagnostic::help_for;
 use crate::running::configured::{AnyConfigured, Refusal};
 use faultlab_core::engine::trace::NodeInfo;
 
 /// What is wrong with the list of operations in this cluster.
-pub(super) fn problems(file: &Common, settings: &dyn AnyConfigured, infos: &[NodeInfo], found: &mut Collector<'_>) {
+pub(super) fn problems(file: &Scenario, settings: &dyn AnyConfigured, infos: &[NodeInfo], found: &mut Collector<'_>) {
     let clients: Vec<NodeInfo> = infos.iter().filter(|info| info.client).cloned().collect();
     if clients.is_empty() && !file.operation.is_empty() {
         let message = format!("{} has no clients that could ask for an operation", settings.about().name);

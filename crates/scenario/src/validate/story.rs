@@ -1,7 +1,7 @@
 //! The captions of a story, and its cure. Whether their moments come is known only after the run.
 
 use super::{Collector, Locate};
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::file::write::as_table;
 use crate::reading::diagnostic::{Problem, help_for};
 use crate::tables::expect::Limit;
@@ -10,7 +10,7 @@ use crate::tables::story::{CaptionTable, Number};
 /// No reader follows more, and the page searches the run for each.
 const MOST_CAPTIONS: usize = 30;
 
-pub(super) fn captions(file: &Common, found: &mut Collector) {
+pub(super) fn captions(file: &Scenario, found: &mut Collector) {
     let Some(story) = &file.story else { return };
     if story.step.is_empty() {
         found.add(&["story", "step"], "the story has no step", "write [[story.step]], and below it say = \"..\"");
@@ -65,7 +65,7 @@ fn caption(caption: &CaptionTable, place: &[&str], found: &mut Collector) {
 }
 
 /// What is wrong with the cure of a file that has these variants.
-pub(crate) fn cure(file: &Common, variants: &[(&str, &Common)], locate: Locate<'_>) -> Option<Problem> {
+pub(crate) fn cure(file: &Scenario, variants: &[(&str, &Scenario)], locate: Locate<'_>) -> Option<Problem> {
     let cure = file.story.as_ref()?.cure.as_deref()?;
     let wrong = |message: String, help: String| Some(Problem::new(locate(&["story", "cure"]), message, help));
     let Some((_, cured)) = variants.iter().find(|(name, _)| *name == cure) else {
@@ -77,7 +77,7 @@ pub(crate) fn cure(file: &Common, variants: &[(&str, &Common)], locate: Locate<'
         };
         return wrong(format!("there is no variant \"{cure}\""), help);
     };
-    let (before, after) = (as_table(&file.base), as_table(&cured.base));
+    let (before, after) = (as_table(file), as_table(cured));
     let changed = ["seed", "fault", "nemesis"].into_iter().find(|key| before.get(*key) != after.get(*key))?;
     let help = "a cure changes the system and meets the same faults: choose another variant";
     wrong(format!("the variant \"{cure}\" changes `{changed}`"), help.into())

@@ -6,7 +6,7 @@
 
 use super::mix::Mix;
 use super::outcome::Outcome;
-use faultlab_check::former;
+use faultlab_check::migrate;
 use faultlab_core::engine::digest::Digest;
 use faultlab_scenario::{AnyScenario, Orders, decode};
 use serde::{Deserialize, Serialize};
@@ -295,7 +295,7 @@ impl<R: BufRead> Reader<R> {
             }
             expected += 1;
             let first = outcome.first.iter_mut().map(|first| &mut first.property);
-            first.chain(&mut outcome.others).chain(&mut outcome.unknown).for_each(former::migrate);
+            first.chain(&mut outcome.others).chain(&mut outcome.unknown).for_each(migrate::rename);
             hear(outcome);
         }
         Ok(expected..seeds.end)

@@ -7,6 +7,7 @@ use faultlab_core::actor::Protocol;
 use faultlab_core::sim::World;
 
 /// Ends a property with an error unless a condition is true. The other arguments are those of `format!`, and say what was seen.
+#[doc(hidden)]
 #[macro_export]
 macro_rules! __ensure {
     ($condition:expr $(,)?) => {

@@ -11,7 +11,7 @@ use crate::explore::sweep::Sweep;
 use crate::explore::tally::Tally;
 use crate::explore::varied;
 use faultlab_check::exhaustive::replay::FOLLOWED;
-use faultlab_check::{NO_PANIC, Verdict, former};
+use faultlab_check::{NO_PANIC, Verdict, migrate};
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, FOUND_BY_TEST, Orders, RunOptions};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -159,7 +159,7 @@ impl Test {
 
     /// Whether a name that the test gives, perhaps a former one, means this property.
     pub(super) fn means(&self, name: &str, property: &str) -> bool {
-        former::means(self.pattern.former_properties(), name, property)
+        migrate::means(self.pattern.former_properties(), name, property)
     }
 
     /// The first property that counts and broke. The author knows the test's own ones best, so these come before the pattern's.

@@ -21,8 +21,7 @@ impl<P: Protocol> World<P> {
             return;
         }
         let fault = self.timetable.faults[index].clone();
-        let surge = fault.action.as_surge();
-        let paced = if surge.is_some() { self.paced_clients() } else { Vec::new() };
+        let paced = if matches!(fault.action, Action::Surge(_)) { self.paced_clients() } else { Vec::new() };
         self.timetable.choose(index, &candidates, paced, &self.network);
         let shown = self.sink.is_some().then(|| self.timetable.beginning(index, &candidates, &self.network));
         let record = self.outline(None, None, || shown.expect("there is a recorder"));
@@ -34,7 +33,7 @@ impl<P: Protocol> World<P> {
             false => self.fault_free.disturb(self.now),
         }
         match &fault.action {
-            _ if surge.is_some() => self.surge(index, surge),
+            Action::Surge(times) => self.surge(index, Some(*times)),
             Action::Partition(_) | Action::Bridge(_) | Action::OneWay(_) | Action::Ring(_) | Action::Window(..) => {
                 self.timetable.disturb_links(index, &mut self.network);
                 self.review_stalls();
@@ -87,7 +86,7 @@ impl<P: Protocol> World<P> {
             false => self.fault_free.disturb(self.now),
         }
         let action = self.timetable.faults[index].action.clone();
-        if action.as_surge().is_some() {
+        if let Action::Surge(_) = action {
             return self.surge(index, None);
         }
         self.timetable.restore_links(index, &mut self.network);

@@ -1,6 +1,7 @@
 //! What single machines go through, seen with the eyes of a small actor: each test names what a user would miss.
 
 use crate::actor::{Actor, Context, Durable, Protocol};
+use crate::engine::Factor;
 use crate::engine::distribution::Distribution;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::{DropReason, Impairment, Record, RecordKind, Recorder};
@@ -395,7 +396,7 @@ fn without_the_barrier_a_crash_takes_back_what_was_said() {
 fn handling_takes_time_and_a_slow_node_takes_longer() {
     let mut busy = setup(100);
     busy.nodes.work = millis(2);
-    fault(&mut busy, 45, 20, NodeFault::Slow(Slowness { work: 3, disk: 5 }));
+    fault(&mut busy, 45, 20, NodeFault::Slow(Slowness { work: Factor::whole(3), disk: Factor::whole(5) }));
     let mut world = run(busy);
     // The first timer is set when starting is done, at 2 ms; each next one when handling is done.
     let syncs = when(&mut world, |what| matches!(what, RecordKind::Sync { .. }));
@@ -482,7 +483,7 @@ fn what_is_wrong_with_one_node_changes_nothing_elsewhere() {
     let fault_free = untouched(None);
     for node_fault in [
         NodeFault::Crash { wipe: true, restart_delay: SpanRange::exactly(millis(5)) },
-        NodeFault::Slow(Slowness { work: 2, disk: 7 }),
+        NodeFault::Slow(Slowness { work: Factor::whole(2), disk: Factor::whole(7) }),
         NodeFault::Stall,
         NodeFault::DiskError,
         NodeFault::ClockDrift(Drift::SLOWEST),

@@ -7,7 +7,6 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
-use faultlab_scenario::Harmless;
 
 pub(super) const ONE_HOLDER: Property = Property::always(
     "one-holder-at-a-time",
@@ -69,7 +68,7 @@ impl Monitor<Msg> for Exclusion {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         if world.ids().all(|node| world.node(node).disk().epoch == 0) {
-            Harmless::note(&["mode"], findings);
+            findings.observations().harmless_settings.push("mode");
         }
         if self.grants.len() < 2 {
             for property in [ONE_HOLDER, NO_STALE_WRITE] {

@@ -15,7 +15,7 @@ use super::client::Client;
 use super::context::{Aside, Nth, Served, SpanContext, Spent};
 use super::events::{Mishap, NodeEvent};
 use super::instance::Instance;
-use super::message::{Asked, Attempt, Failure, Msg, NEEDLESS, Status, Timer};
+use super::message::{Asked, Attempt, Cancelled, Failure, List, Msg, Status, Timer};
 use super::slab::{Slab, SlabKey};
 use super::{CALLS, CLOSED_IDLE, HEDGES, HELD_BACK, RETRIES};
 use faultlab_core::actor::{Context, Counter, Node};
@@ -87,23 +87,6 @@ struct Open {
     cancelled: Option<Cancelled>,
 }
 
-/// Why a caller has cancelled an attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Cancelled {
-    /// The time ran out, here or further up.
-    TooLate,
-    /// A hedge has won, another call for the same request has failed, or a caller has crashed; here or further up.
-    Needless,
-}
-
-impl Cancelled {
-    /// Reads the attempt of a [`Msg::Cancel`].
-    pub(crate) fn read(attempt: Attempt) -> (Attempt, Self) {
-        let why = if attempt.place & NEEDLESS == 0 { Self::TooLate } else { Self::Needless };
-        (Attempt { place: attempt.place & !NEEDLESS, ..attempt }, why)
-    }
-}
-
 /// All calls of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Calls<T> {
@@ -168,8 +151,8 @@ impl<T: Copy> Calls<T> {
     }
 
     /// A controller says which instances of a service to use.
-    pub fn list(&mut self, now: LocalTime, service: u32, usable: &[u32]) {
-        for route in self.routes.iter_mut().filter(|route| route.plan.list == service) {
+    pub fn list(&mut self, now: LocalTime, list: List, usable: &[u32]) {
+        for route in self.routes.iter_mut().filter(|route| route.plan.list == list) {
             route.list(now, usable);
         }
     }
@@ -345,7 +328,7 @@ impl<T: Copy> Calls<T> {
         }
         self.deeds.push(NodeEvent::Ended { route: at, instance, attempt, status });
         if status == Status::TimedOut && route.plan.cancel {
-            ctx.send(route.plan.to[instance as usize], Msg::Cancel { attempt });
+            ctx.send(route.plan.to[instance as usize], Msg::Cancel { attempt, why: Cancelled::TooLate });
         }
         let mut reconnects = false;
         if let Some(failure) = failure.filter(|_| !is_needless) {
@@ -451,9 +434,9 @@ impl<T: Copy> Calls<T> {
         match timer {
             Timer::Late(route) => self.late(route, ctx),
             Timer::Hedge(route) => self.hedge(route, ctx),
-            Timer::Again(route) if route >= Timer::POOL => self.stop_waiting(route - Timer::POOL, ctx),
+            Timer::Pool(route) => self.stop_waiting(route, ctx),
             Timer::Again(route) => self.again(route, ctx),
-            Timer::RECONNECT => self.reconnect(ctx),
+            Timer::Reconnect => self.reconnect(ctx),
             _ => {}
         }
     }

@@ -105,7 +105,7 @@ impl<T: Copy> Calls<T> {
         self.mishaps.push(Mishap::PoolExhausted(route));
         pool.waiting.push_back(id);
         if let Some(after) = pool.deadlines.begin(ctx.steady(), pool.rules.wait.min(left), (id, call.made)) {
-            ctx.arm(Timer::Again(route | Timer::POOL), after);
+            ctx.arm(Timer::Pool(route), after);
         }
     }
 
@@ -129,7 +129,7 @@ impl<T: Copy> Calls<T> {
             let waits = |(id, made)| self.calls.get(id).is_some_and(|call| call.needs_connection && call.made == made);
             let Some((id, _)) = pool.deadlines.late(now, waits) else {
                 if let Some(after) = pool.deadlines.again(now) {
-                    ctx.arm(Timer::Again(route | Timer::POOL), after);
+                    ctx.arm(Timer::Pool(route), after);
                 }
                 return;
             };

@@ -65,7 +65,7 @@ impl<T: Copy> Calls<T> {
             }
         }
         if let Some(next) = next {
-            ctx.arm(Timer::RECONNECT, next.since(now));
+            ctx.arm(Timer::Reconnect, next.since(now));
         }
     }
 

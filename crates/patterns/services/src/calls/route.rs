@@ -5,10 +5,10 @@ use super::super::config;
 use super::super::context::Target;
 use super::super::fixed::Fixed;
 use super::super::limiter::Limiter;
-use super::super::message::{Attempt, Failure, Msg, NEEDLESS};
+use super::super::message::{Attempt, Cancelled, Failure, List, Msg};
 use super::super::slab::SlabKey;
 use super::pool::Reused;
-use super::{Broken, Cancelled, Choice, Pool, SlowStart, Split};
+use super::{Broken, Choice, Pool, SlowStart, Split};
 use faultlab_core::actor::Choices;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_policy::calling::{
@@ -24,7 +24,7 @@ pub struct Plan {
     /// The service.
     pub service: u32,
     /// The list of instances that it follows: that of the service, or that of its replicas.
-    pub(crate) list: u32,
+    pub(crate) list: List,
     /// Whether that list is empty while no instance is ready.
     pub(crate) may_list_none: bool,
     /// Its instances, by their places.
@@ -72,8 +72,8 @@ impl Plan {
 
     /// The message that cancels an attempt at an instance, and where it goes.
     pub(super) fn cancellation(&self, instance: u32, attempt: Attempt, why: Cancelled) -> (NodeId, Msg) {
-        let mark = if self.has_calls && why == Cancelled::Needless { NEEDLESS } else { 0 };
-        (self.to[instance as usize], Msg::Cancel { attempt: Attempt { place: attempt.place | mark, ..attempt } })
+        let why = if self.has_calls { why } else { Cancelled::TooLate };
+        (self.to[instance as usize], Msg::Cancel { attempt, why })
     }
 }
 

@@ -10,7 +10,7 @@ use super::operations::Release;
 use super::{Config, Load, ScaleProfile, Service};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Share, Span};
-use faultlab_scenario::{Mistake, help_for};
+use faultlab_scenario::{SettingProblem, help_for};
 
 /// The most nodes of a graph.
 const MOST_NODES: u64 = 20_000;
@@ -20,11 +20,11 @@ const MOST_CALLS: u64 = 1_000_000;
 /// The mistakes that are found, each with its place.
 struct Found<'c> {
     config: &'c Config,
-    mistakes: Vec<Mistake>,
+    mistakes: Vec<SettingProblem>,
 }
 
 /// What is wrong with a graph on a network whose messages take at least `latency`.
-pub(in super::super) fn mistakes(config: &Config, load: &Load, latency: Span) -> Vec<Mistake> {
+pub(in super::super) fn mistakes(config: &Config, load: &Load, latency: Span) -> Vec<SettingProblem> {
     let mut found = Found { config, mistakes: Vec::new() };
     found.graph(load);
     found.mistakes.extend(mesh::settings::problems(config));
@@ -43,7 +43,7 @@ pub(in super::super) fn mistakes(config: &Config, load: &Load, latency: Span) ->
 
 impl Found<'_> {
     fn at(&mut self, path: &[&str], message: impl Into<String>, help: impl Into<String>) {
-        self.mistakes.push(Mistake::at(path.iter().copied(), message, help));
+        self.mistakes.push(SettingProblem::at(path.iter().copied(), message, help));
     }
 
     fn graph(&mut self, load: &Load) {

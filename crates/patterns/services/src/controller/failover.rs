@@ -5,7 +5,7 @@
 
 use super::Controller;
 use crate::FAILOVERS;
-use crate::message::{Msg, REPLICAS, Timer};
+use crate::message::{List, Msg, Timer};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use std::sync::Arc;
@@ -43,7 +43,7 @@ impl Controller {
         } else {
             let gone_for = ctx.steady().since(*failover.gone_since.get_or_insert(ctx.steady()));
             if gone_for < failover.after {
-                ctx.arm(Timer::FAILOVER, failover.after - gone_for);
+                ctx.arm(Timer::Failover, failover.after - gone_for);
             } else if let Some(replica) = ready.first() {
                 ctx.count(FAILOVERS, 1);
                 failover.primary = *replica;
@@ -69,7 +69,10 @@ impl Controller {
     pub(super) fn tell_primary(&self, instances: &[NodeId], ctx: &mut Context<Msg>) {
         let Some(failover) = &self.failover else { return };
         for instance in instances {
-            ctx.send(*instance, Msg::Endpoints { service: self.plan.service, usable: [failover.primary].into() });
+            ctx.send(
+                *instance,
+                Msg::Endpoints { list: List::Service(self.plan.service), usable: [failover.primary].into() },
+            );
         }
     }
 
@@ -78,7 +81,7 @@ impl Controller {
         let Some(failover) = &self.failover else { return };
         for caller in &self.plan.callers {
             let usable = Arc::clone(&failover.readers);
-            ctx.send(*caller, Msg::Endpoints { service: self.plan.service | REPLICAS, usable });
+            ctx.send(*caller, Msg::Endpoints { list: List::Replicas(self.plan.service), usable });
         }
     }
 }

@@ -28,7 +28,7 @@ use super::events::NodeEvent;
 use super::fixed::Fixed;
 use super::healing::guard::{self, Guard};
 use super::healing::{self, Talk};
-use super::message::{Installed, Msg, Timer, Version};
+use super::message::{Installed, List, Msg, Timer, Version};
 use super::{ENDPOINT_CHANGES, PROMOTED};
 use failover::Failover;
 use faultlab_core::actor::{Actor, Context, StateLines};
@@ -303,7 +303,10 @@ impl Controller {
             ctx.send(*worker, Msg::Heal(Talk::Plan(plan)));
         }
         for caller in &self.plan.callers {
-            ctx.send(*caller, Msg::Endpoints { service: self.plan.service, usable: Arc::clone(&self.usable) });
+            ctx.send(
+                *caller,
+                Msg::Endpoints { list: List::Service(self.plan.service), usable: Arc::clone(&self.usable) },
+            );
         }
         self.tell_shares(ctx);
         self.tell_replicas(ctx);
@@ -429,7 +432,7 @@ impl Controller {
             Msg::Measured { busy, ok, failed } => return self.measured(place, busy, (ok, failed), ctx),
             Msg::Alive { number } => self.health.answered(place, number),
             Msg::Disconnect if self.health.awaits() => self.probe_failed(place, ctx),
-            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent.0, ctx),
+            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent, ctx),
             _ => return,
         }
         self.end_probes(ctx);
@@ -469,7 +472,7 @@ impl Actor<Msg> for Controller {
             Timer::Unanswered => self.judge_probes(ctx),
             Timer::Repeat => self.repeat(ctx),
             Timer::Heal => self.come_back(ctx),
-            Timer::FAILOVER => self.publish(ctx),
+            Timer::Failover => self.publish(ctx),
             Timer::Tell => {
                 self.telling = false;
                 self.announce(ctx);

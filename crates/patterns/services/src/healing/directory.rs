@@ -16,7 +16,7 @@
 use super::settings::Directory as Table;
 use super::{Plan, Talk};
 use crate::fixed::Fixed;
-use crate::message::{Installed, Msg, Timer};
+use crate::message::{Installed, List, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
@@ -140,7 +140,7 @@ impl Directory {
 
     fn publish(&self, usable: &Arc<[u32]>, ctx: &mut Context<Msg>) {
         for caller in self.callers.iter() {
-            ctx.send(*caller, Msg::Endpoints { service: self.service, usable: Arc::clone(usable) });
+            ctx.send(*caller, Msg::Endpoints { list: List::Service(self.service), usable: Arc::clone(usable) });
         }
     }
 }

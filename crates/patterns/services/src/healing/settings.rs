@@ -3,7 +3,7 @@
 use super::super::config::brief::{Brief, brief_settings};
 use super::super::config::{Config, Service};
 use faultlab_core::engine::{Share, Span};
-use faultlab_scenario::{Latency, Mistake, help_for};
+use faultlab_scenario::{Latency, SettingProblem, help_for};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::borrow::Cow;
@@ -338,11 +338,11 @@ impl Healing {
 }
 
 /// What is wrong with the automation of a service.
-pub fn problems(name: &str, table: &Service, config: &Config) -> Vec<Mistake> {
+pub fn problems(name: &str, table: &Service, config: &Config) -> Vec<SettingProblem> {
     let mut found = Vec::new();
     let mut at = |path: &[&str], message: String, help: &str| {
         let all: Vec<&str> = ["config", "services", name].into_iter().chain(path.iter().copied()).collect();
-        found.push(Mistake::at(all, message, help));
+        found.push(SettingProblem::at(all, message, help));
     };
     if let Some(directory) = table.directory.as_ref().filter(|directory| directory.0.workers == 0) {
         let message = format!("{} workers write into the directory, so it never changes", directory.0.workers);

@@ -1,9 +1,8 @@
 //! How a request gets to a worker, and how it is taken back.
 
 use super::{Instance, Job};
-use crate::calls::Cancelled;
 use crate::events::{Mishap, NodeEvent};
-use crate::message::{Asked, Attempt, Failure, Msg, Status, Timer};
+use crate::message::{Asked, Attempt, Cancelled, Failure, Msg, Status, Timer};
 use crate::{CANCELLED, OUT_OF_SERVICE, PROXIED, READ_ONLY, REFUSED};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::{NodeId, Span};
@@ -42,7 +41,7 @@ impl Instance {
         }
         if self.options.keeps_deadlines && left != Span::MAX {
             if self.deadlines.first().is_none_or(|(first, ..)| job.until < *first) {
-                ctx.arm(Timer::DEADLINE, left);
+                ctx.arm(Timer::Deadline, left);
             }
             self.deadlines.insert((job.until, from, attempt));
         }
@@ -77,7 +76,7 @@ impl Instance {
     pub(super) fn leak(&mut self, ctx: &mut Context<Msg>) {
         while let Some((due, job)) = self.delayed.front().copied() {
             if due > ctx.steady() {
-                return ctx.arm(Timer::LEAK, due.since(ctx.steady()));
+                return ctx.arm(Timer::Leak, due.since(ctx.steady()));
             }
             self.delayed.pop_front();
             self.enqueue(job, ctx);
@@ -88,19 +87,25 @@ impl Instance {
     pub(super) fn cancel_late(&mut self, ctx: &mut Context<Msg>) {
         while let Some((until, from, attempt)) = self.deadlines.first().copied() {
             if until > ctx.steady() {
-                return ctx.arm(Timer::DEADLINE, until.since(ctx.steady()));
+                return ctx.arm(Timer::Deadline, until.since(ctx.steady()));
             }
             self.deadlines.pop_first();
-            self.cancel(from, attempt, Status::TimedOut, ctx);
+            self.cancel(from, attempt, Cancelled::TooLate, Status::TimedOut, ctx);
         }
     }
 
     /// Ends a request whose result its caller no longer needs.
-    pub(super) fn cancel(&mut self, from: NodeId, attempt: Attempt, status: Status, ctx: &mut Context<Msg>) {
+    pub(super) fn cancel(
+        &mut self,
+        from: NodeId,
+        attempt: Attempt,
+        why: Cancelled,
+        status: Status,
+        ctx: &mut Context<Msg>,
+    ) {
         if self.options.ignores_cancel {
             return;
         }
-        let (attempt, why) = Cancelled::read(attempt);
         let is = |job: &Job| job.from == from && job.attempt == attempt;
         let delayed = self.delayed.iter().position(|(_, job)| is(job)).and_then(|place| self.delayed.remove(place));
         if let Some(job) = delayed.map(|(_, job)| job).or_else(|| self.queue.remove(is)) {

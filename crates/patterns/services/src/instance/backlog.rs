@@ -110,7 +110,7 @@ impl Backlog {
             return ctx.count(DEAD_LETTERS, 1);
         }
         if self.failed.is_empty() {
-            ctx.arm(Timer::REDELIVER, self.rules.redeliver_after);
+            ctx.arm(Timer::Redeliver, self.rules.redeliver_after);
         }
         self.failed.push_back((ctx.steady() + self.rules.redeliver_after, message));
     }
@@ -119,7 +119,7 @@ impl Backlog {
     pub(super) fn redeliver(&mut self, ctx: &mut Context<Msg>) {
         while let Some((due, message)) = self.failed.front().copied() {
             if due > ctx.steady() {
-                return ctx.arm(Timer::REDELIVER, due.since(ctx.steady()));
+                return ctx.arm(Timer::Redeliver, due.since(ctx.steady()));
             }
             ctx.count(REDELIVERED, 1);
             self.failed.pop_front();

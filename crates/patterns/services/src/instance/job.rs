@@ -1,6 +1,6 @@
 //! A request at an instance.
 
-use crate::context::Spent;
+use crate::context::{Aside, Spent};
 use crate::message::{Asked, Attempt};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 
@@ -56,9 +56,9 @@ impl Job {
     /// Where its time went, if it ends now.
     pub(super) fn spent(&self, now: LocalTime) -> Spent {
         if !self.connected {
-            return Spent::NO_CONNECTION;
+            return Spent::ConnectionFailed;
         }
         let taken = self.taken.unwrap_or(now);
-        Spent { queued: taken.since(self.came), worked: self.done.unwrap_or(now).since(taken) }
+        Spent::Handled { queued: Aside(taken.since(self.came)), worked: Aside(self.done.unwrap_or(now).since(taken)) }
     }
 }

@@ -26,12 +26,12 @@ mod version;
 mod work;
 
 use super::bugs::Bug;
-use super::calls::{Calls, Cancelled, Need, Split};
+use super::calls::{Calls, Need, Split};
 use super::context::Aside;
 use super::events::NodeEvent;
 use super::fixed::Fixed;
 use super::healing::{Talk, Told};
-use super::message::{Asked, Attempt, Failure, Installed, Msg, Status, Timer};
+use super::message::{Asked, Attempt, Cancelled, Failure, Installed, List, Msg, Status, Timer};
 use super::slab::{Slab, SlabKey};
 use super::{DROPPED_LATE, OWN_FAILURES};
 use faultlab_core::actor::{Actor, Condition, Context, StateLines};
@@ -385,7 +385,7 @@ impl Instance {
             bulkhead.leave();
         }
         self.calls.deeds.push(NodeEvent::Replied { to: job.from, attempt: job.attempt, status });
-        let spent = Aside(job.spent(ctx.steady()));
+        let spent = job.spent(ctx.steady());
         ctx.send(job.from, Msg::Reply { attempt: job.attempt, status, spent });
     }
 
@@ -422,15 +422,17 @@ impl Actor<Msg> for Instance {
         self.begin_step(Some(&message));
         match message {
             Msg::Request { attempt, asked, left, .. } => self.request(from, attempt, asked, left, ctx),
-            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent.0, ctx),
+            Msg::Reply { attempt, status, spent } => self.calls.replied(attempt, status, spent, ctx),
             Msg::Alive { .. } => self.calls.connected(ctx.steady(), from),
-            Msg::Cancel { attempt } => self.cancel(from, attempt, Status::Refused, ctx),
-            Msg::Endpoints { service, usable } if self.options.reads.is_some() && service == self.options.service => {
+            Msg::Cancel { attempt, why } => self.cancel(from, attempt, why, Status::Refused, ctx),
+            Msg::Endpoints { list, usable }
+                if self.options.reads.is_some() && list == List::Service(self.options.service) =>
+            {
                 self.is_primary = *usable == [self.options.place];
                 self.connected |= self.plan.sidecar.is_none();
-                self.calls.list(ctx.steady(), service, &usable);
+                self.calls.list(ctx.steady(), list, &usable);
             }
-            Msg::Endpoints { service, usable } => self.calls.list(ctx.steady(), service, &usable),
+            Msg::Endpoints { list, usable } => self.calls.list(ctx.steady(), list, &usable),
             Msg::Heal(Talk::Ask) => {
                 let told = self.told(ctx.steady());
                 ctx.send(from, Msg::Heal(Talk::Told(told)));
@@ -451,11 +453,11 @@ impl Actor<Msg> for Instance {
         self.begin_step(None);
         match timer {
             Timer::Work(place) => self.worked(place, ctx),
-            Timer::PROCESSOR => self.computed(ctx),
-            Timer::LEAK => self.leak(ctx),
-            Timer::DEADLINE => self.cancel_late(ctx),
-            Timer::REDELIVER => self.backlog.iter_mut().for_each(|backlog| backlog.redeliver(ctx)),
-            Timer::OWN_LOAD => self.begin_own_request(ctx),
+            Timer::Processor => self.computed(ctx),
+            Timer::Leak => self.leak(ctx),
+            Timer::Deadline => self.cancel_late(ctx),
+            Timer::Redeliver => self.backlog.iter_mut().for_each(|backlog| backlog.redeliver(ctx)),
+            Timer::OwnLoad => self.begin_own_request(ctx),
             Timer::Phase => self.change_phase(ctx),
             Timer::Break => self.broken = true,
             calls => self.calls.fire(calls, ctx),

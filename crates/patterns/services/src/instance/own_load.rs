@@ -16,7 +16,7 @@ impl Instance {
         let now = ctx.clock().since(LocalTime::default());
         let gap = Distribution::exponential(load.rate.interval()).draw(ctx.choose(u64::MAX));
         if let Some(at) = load.next_active(now + gap) {
-            ctx.arm(Timer::OWN_LOAD, at - now);
+            ctx.arm(Timer::OwnLoad, at - now);
         }
     }
 

@@ -37,8 +37,8 @@ impl Instance {
     /// Sets the timer for the next thing that the processor finishes.
     pub(super) fn watch_processor(&mut self, ctx: &mut Context<Msg>) {
         match self.processor.as_ref().and_then(|processor| processor.next(ctx.steady())) {
-            Some(after) => ctx.arm(Timer::PROCESSOR, after),
-            None => ctx.disarm(Timer::PROCESSOR),
+            Some(after) => ctx.arm(Timer::Processor, after),
+            None => ctx.disarm(Timer::Processor),
         }
     }
 

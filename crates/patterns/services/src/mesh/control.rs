@@ -1,7 +1,7 @@
 //! The control plane: it tells proxies which instances there are.
 
 use crate::fixed::Fixed;
-use crate::message::{Installed, Msg, Timer};
+use crate::message::{Installed, List, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 pub struct ControlPlane {
     proxies: Fixed<Vec<NodeId>>,
     /// The instances of each service that has changed.
-    lists: OrderedMap<u32, Arc<[u32]>>,
+    lists: OrderedMap<List, Arc<[u32]>>,
 }
 
 impl ControlPlane {
@@ -25,15 +25,15 @@ impl ControlPlane {
 impl Actor<Msg> for ControlPlane {
     fn on_message(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         match message {
-            Msg::Endpoints { service, usable } => {
+            Msg::Endpoints { list, usable } => {
                 for proxy in self.proxies.iter() {
-                    ctx.send(*proxy, Msg::Endpoints { service, usable: Arc::clone(&usable) });
+                    ctx.send(*proxy, Msg::Endpoints { list, usable: Arc::clone(&usable) });
                 }
-                self.lists.insert(service, usable);
+                self.lists.insert(list, usable);
             }
             Msg::Join => {
-                for (service, usable) in self.lists.iter() {
-                    ctx.send(from, Msg::Endpoints { service: *service, usable: Arc::clone(usable) });
+                for (list, usable) in self.lists.iter() {
+                    ctx.send(from, Msg::Endpoints { list: *list, usable: Arc::clone(usable) });
                 }
                 ctx.send(from, Msg::Joined);
             }

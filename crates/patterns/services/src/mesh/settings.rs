@@ -4,7 +4,7 @@ use super::super::config::brief::Short;
 use super::super::config::calls::CallSettings;
 use super::super::config::{CallProfile, Config};
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_scenario::Mistake;
+use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -122,16 +122,20 @@ impl Short for Mesh {
 }
 
 /// What is wrong with a mesh.
-pub fn problems(config: &Config) -> Vec<Mistake> {
+pub fn problems(config: &Config) -> Vec<SettingProblem> {
     let Some(mesh) = super::proxies(config) else { return Vec::new() };
     let mut found = Vec::new();
     if mesh.workers == 0 || mesh.proxies == 0 {
         let message = "a mesh without proxies, or with proxies that do no work, passes nothing on";
-        found.push(Mistake::at(["config", "mesh"], message, "choose at least 1 for `workers` and `proxies`"));
+        found.push(SettingProblem::at(["config", "mesh"], message, "choose at least 1 for `workers` and `proxies`"));
     }
     for name in config.services.keys().filter(|name| super::is_proxy(config, name)) {
         let message = format!("`{name}` has a name that the proxies of the mesh need");
-        found.push(Mistake::at(["config", "services", name], message, "let it end in something else than `-proxy`"));
+        found.push(SettingProblem::at(
+            ["config", "services", name],
+            message,
+            "let it end in something else than `-proxy`",
+        ));
     }
     found
 }

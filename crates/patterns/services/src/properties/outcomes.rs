@@ -4,6 +4,7 @@ use crate::instance::{Backlog, Fate, Instance};
 use crate::message::Msg;
 use crate::topology::Topology;
 use crate::{CONSUMED, REDELIVERED};
+use faultlab_check::outcomes::Outcomes;
 use faultlab_check::{Findings, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::metrics::{Bin, Series};
@@ -11,8 +12,7 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::printable::{count, thousands};
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Share, Span, Time};
-use faultlab_core::sim::{Attachment, World};
-use faultlab_report::outcomes::Outcomes;
+use faultlab_core::sim::World;
 use faultlab_report::words::short;
 use faultlab_scenario::Measure;
 use faultlab_scenario::kit::remarked;
@@ -141,7 +141,7 @@ impl Tally {
                 "most deliveries failed: the consumer refused or failed them, or exceeded the queue's `timeout`.";
             findings.remark(Remark::note(note));
         }
-        findings.attach(Attachment::new(outcomes));
+        findings.observations().outcomes = outcomes;
     }
 
     fn remark_on_queues(&self, outcomes: &Outcomes, world: &World<Msg>) -> Remark {

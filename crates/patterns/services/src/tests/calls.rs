@@ -133,12 +133,12 @@ fn a_callers_leaky_bucket_delays_calls_and_retries_none() {
 /// The model checker keeps one message for each hash, and `retry_on` treats each kind of failure in its own way.
 #[test]
 fn replies_have_the_same_hash_exactly_if_callers_cannot_tell_them_apart() {
-    let queued = Spent { queued: Span::from_millis(3), worked: Span::ZERO };
+    let queued = |millis| Spent::Handled { queued: Aside(Span::from_millis(millis)), worked: Aside(Span::ZERO) };
     let attempt = Slab::default().add(());
     let mut replies = Vec::new();
     for status in [Status::Refused, Status::Failed] {
-        for spent in [Spent::default(), queued, Spent::NO_CONNECTION] {
-            replies.push(Msg::Reply { attempt, status, spent: Aside(spent) });
+        for spent in [queued(0), queued(3), Spent::ConnectionFailed] {
+            replies.push(Msg::Reply { attempt, status, spent });
         }
     }
     for one in &replies {

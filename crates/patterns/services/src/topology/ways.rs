@@ -9,7 +9,7 @@ use super::super::healing::settings::Healing;
 use super::super::instance::{Alternative, Step};
 use super::super::limiter::Limiter;
 use super::super::mesh::{self, settings::Placing};
-use super::super::message::{Failure, REPLICAS};
+use super::super::message::{Failure, List};
 use super::{Place, Topology};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
@@ -23,7 +23,7 @@ pub(super) struct Ways<'t, 'c> {
     zone: u32,
     /// In which headers the node passes on trace context.
     headers: Propagation,
-    known: OrderedMap<(u32, String), u32>,
+    known: OrderedMap<(List, String), u32>,
     is_broker: bool,
     pub(super) routes: Vec<Route>,
     /// The targets of its calls that take one of several.
@@ -91,7 +91,7 @@ impl<'t, 'c> Ways<'t, 'c> {
     pub(super) fn to(&mut self, Place { service, endpoint }: Place, settings: &CallSettings) -> u32 {
         let table = self.topology.table(service);
         let is_read = table.is_read(endpoint);
-        let list = if is_read { service | REPLICAS } else { service };
+        let list = if is_read { List::Replicas(service) } else { List::Service(service) };
         let key = (list, format!("{settings:?}"));
         if let Some(route) = self.known.get(&key) {
             return *route;
@@ -134,8 +134,8 @@ impl<'t, 'c> Ways<'t, 'c> {
     }
 
     /// A route that follows the `list` of a service or of its replicas.
-    pub(super) fn route(&self, list: u32, to: Vec<NodeId>, there: u32, settings: &CallSettings) -> Route {
-        let service = list & !REPLICAS;
+    pub(super) fn route(&self, list: List, to: Vec<NodeId>, there: u32, settings: &CallSettings) -> Route {
+        let (List::Service(service) | List::Replicas(service)) = list;
         let table = self.topology.table(service);
         let settings = &settings.with_profile();
         let balancing = settings.balancer.unwrap_or(Balancing::RoundRobin);

@@ -6,9 +6,9 @@
 #[cfg(test)]
 mod tests;
 
-use super::super::SERVER_MESSAGES;
-use super::super::message::{Directory, Msg, Timer};
-use super::super::segment::{Segment, Signal};
+use crate::SERVER_MESSAGES;
+use crate::message::{Directory, Msg, Timer};
+use crate::segment::{Segment, Signal};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;

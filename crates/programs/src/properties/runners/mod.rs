@@ -5,7 +5,7 @@ mod messages;
 pub(super) use messages::failure;
 
 /// The exceptions that Python, Java, Node.js, Ruby or Go has printed. Each may have ended a thread or a child, or have been handled.
-pub(in super::super) fn exceptions<'a>(log: &[&'a str]) -> impl Iterator<Item = &'a str> {
+pub(crate) fn exceptions<'a>(log: &[&'a str]) -> impl Iterator<Item = &'a str> {
     (0..log.len()).filter_map(|index| {
         let (line, next) = (log[index], log.get(index + 1).copied().unwrap_or_default());
         if line.ends_with("Traceback (most recent call last):") {

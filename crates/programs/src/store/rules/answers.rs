@@ -1,13 +1,13 @@
 //! The answers that clients got, and what the server that gave a wrong one was doing.
 
-use super::super::super::message::Msg;
-use super::super::super::properties::{history, seat};
 use super::super::Stage;
 use super::super::client::{Note, Reply, Wrong};
 use super::super::cluster::Cluster;
 use super::super::disk::Cause;
 use super::super::status::Role;
 use super::{ANSWERS, Checked, forgotten, status_of, violated};
+use crate::message::Msg;
+use crate::properties::{history, seat};
 use faultlab_check::{Findings, Remark, Verdict};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;

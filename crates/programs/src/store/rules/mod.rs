@@ -16,13 +16,13 @@ mod settling;
 
 pub(super) use answers::{Clients, on_note};
 
-use super::super::message::{Msg, excerpt};
-use super::super::node::finding;
-use super::super::properties::{exceptions, seat};
 use super::Stage;
 use super::cluster::Cluster;
 use super::disk::Cause;
 use super::status::{Status, Term};
+use crate::message::{Msg, excerpt};
+use crate::node::finding;
+use crate::properties::{exceptions, seat};
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
@@ -46,7 +46,7 @@ const SETTLES: Property = Property::always(
     "A store that does nothing would break no other rule.",
 );
 
-pub(in super::super) const PROPERTIES: [Property; 3] = [RAFT, ANSWERS, SETTLES];
+pub(crate) const PROPERTIES: [Property; 3] = [RAFT, ANSWERS, SETTLES];
 
 pub(super) struct Finding {
     pub(super) property: &'static Property,

@@ -1,13 +1,13 @@
 //! When the faults are over, one leader stays, the others catch up, and the clients get their answers.
 
-use super::super::super::machines::Job;
-use super::super::super::message::Msg;
-use super::super::super::node::Phase;
-use super::super::super::properties::{remotes, seat};
 use super::super::cluster::{Cluster, Election};
 use super::super::status::{Role, Status};
 use super::super::{SNAPSHOT_EVERY, Stage};
 use super::{Change, Checked, SETTLES, common, shown, shown_beside, status_of, violated};
+use crate::machines::Job;
+use crate::message::Msg;
+use crate::node::Phase;
+use crate::properties::{remotes, seat};
 use faultlab_check::Findings;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, VecDeque};
 pub(super) const OPENINGS: [&[u8]; 2] = [&[0, 3, 0], &[4, 210, 22]];
 
 /// PostgreSQL never answers this request, and closes its connection.
-pub(in super::super) const CANCEL: &str = "asks to cancel a statement";
+pub(crate) const CANCEL: &str = "asks to cancel a statement";
 
 const BINARY: i64 = 1;
 

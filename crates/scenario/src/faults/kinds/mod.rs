@@ -19,6 +19,7 @@ use super::targets::Candidates;
 use crate::tables::machines::{DiskTable, NodesTable};
 use crate::tables::network::NetworkTable;
 use crate::tables::select::Selector;
+use faultlab_core::engine::Factor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::sim::fault::{Action, Links};
@@ -156,6 +157,9 @@ macro_rules! links_in {
 }
 
 use {links_in, nodes_in};
+
+/// The largest factor of `slow` and `surge`.
+const MAX_FACTOR: Factor = Factor::whole(1_000);
 
 /// For kinds that have nothing to contradict.
 fn no_problems(_: &FaultTable, _: &Tables<'_>) -> Vec<Wrong> {

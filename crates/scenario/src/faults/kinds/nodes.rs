@@ -1,7 +1,7 @@
 //! Nodes that crash, stand still or are slow.
 
+use super::MAX_FACTOR;
 use super::{Draw, Drawn, FaultKind, Tables, Whom, Wrong, at_nodes, fits, no_problems, nodes_in};
-use crate::faults::factor::{self, LARGEST};
 use crate::faults::table::FaultTable;
 use crate::tables::select::Selector;
 use faultlab_core::engine::{Factor, Span, SpanRange};
@@ -76,17 +76,13 @@ pub struct SlowTable {
     pub who: Selector,
     /// The factor for work, from 1 to 1000, such as 1.3. It multiplies `[nodes] work` and the work that the pattern itself
     /// does. Most patterns do none, and then `[nodes] work` must not be "0s". Default 1.
-    #[serde(default = "one", serialize_with = "factor::write", deserialize_with = "factor::read")]
+    #[serde(default)]
     #[schemars(with = "f64", range(min = 1, max = 1000))]
-    pub work: u32,
+    pub work: Factor,
     /// The factor for disk syncs that begin during the fault, from 1 to 1000. Default 1.
-    #[serde(default = "one", serialize_with = "factor::write", deserialize_with = "factor::read")]
+    #[serde(default)]
     #[schemars(with = "f64", range(min = 1, max = 1000))]
-    pub disk: u32,
-}
-
-fn one() -> u32 {
-    1
+    pub disk: Factor,
 }
 
 pub(crate) static SLOW: FaultKind = FaultKind {
@@ -106,8 +102,8 @@ pub(crate) static DRAW_SLOW_DISK: Draw = Draw {
     place: 5,
     servers: 1,
     fill: |fault, targets, rng| {
-        let disk = 2 << rng.below(6);
-        fault.slow = Some(SlowTable { who: targets.some(rng), work: 1, disk });
+        let disk = Factor::whole(2 << rng.below(6));
+        fault.slow = Some(SlowTable { who: targets.some(rng), work: Factor::ONE, disk });
     },
 };
 
@@ -115,11 +111,10 @@ fn slow_problems(fault: &FaultTable, tables: &Tables<'_>) -> Vec<Wrong> {
     let Some(slow) = &fault.slow else { return Vec::new() };
     let mut problems = Vec::new();
     let mut wrong = |message: &str, help| problems.push(("slow", message.to_owned(), help));
-    let work = Factor::unpack(slow.work);
-    let disk = Factor::unpack(slow.disk);
+    let SlowTable { work, disk, .. } = *slow;
     for (name, factor) in [("work", work), ("disk", disk)] {
-        if !(Factor::ONE..=LARGEST).contains(&factor) {
-            let message = format!("`{name}` is {factor}, but a factor lies between 1 and {LARGEST}");
+        if !(Factor::ONE..=MAX_FACTOR).contains(&factor) {
+            let message = format!("`{name}` is {factor}, but a factor lies between 1 and {MAX_FACTOR}");
             wrong(&message, "write such as slow = { who = \"n1\", disk = 10 }");
         }
     }

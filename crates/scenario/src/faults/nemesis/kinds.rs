@@ -9,6 +9,7 @@ use crate::faults::spread::log_uniform;
 use crate::faults::table::FaultTable;
 use crate::faults::upon::UponTable;
 use crate::tables::select::{Selector, every_node};
+use faultlab_core::engine::Factor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Drift, Share, SignedSpan, Span, SpanRange};
 use faultlab_core::sim::fault::Targets;
@@ -115,7 +116,9 @@ impl Kind {
             Self::Blackout => fault.crash = Some(Selector(Targets::All)),
             Self::Ring => fault.ring = Some(who),
             Self::Pause => fault.pause = Some(who),
-            Self::SlowDisk => fault.slow = Some(SlowTable { who, work: 1, disk: 2 + rng.below(49) as u32 }),
+            Self::SlowDisk => {
+                fault.slow = Some(SlowTable { who, work: Factor::ONE, disk: Factor::whole(2 + rng.below(49) as u32) })
+            }
             Self::Stall => fault.stall = Some(who),
             Self::DiskFull => fault.disk_full = Some(who),
             Self::DiskError => fault.disk_error = Some(who),

@@ -4,7 +4,7 @@
 //! expected for any value of them. So its formula is tested wherever a reader wants to look, and not only where it was once tried.
 
 use super::{By, Measurement, Parameter, Published, Statistic, Values};
-use crate::pattern::settings::Mistake;
+use crate::pattern::settings::SettingProblem;
 use faultlab_core::engine::Span;
 
 /// A published result with parameters.
@@ -90,13 +90,13 @@ impl Model {
     ///
     /// # Errors
     /// If a parameter does not exist, or cannot have its value.
-    pub fn at<'t>(&self, settings: impl IntoIterator<Item = &'t str>) -> Result<Values, Mistake> {
+    pub fn at<'t>(&self, settings: impl IntoIterator<Item = &'t str>) -> Result<Values, SettingProblem> {
         let mut values = Values::of(self.parameters);
         for setting in settings {
             values.set(setting)?;
         }
         match (self.problem)(&values) {
-            Some((message, help)) => Err(Mistake::at([self.name], message, help)),
+            Some((message, help)) => Err(SettingProblem::at([self.name], message, help)),
             None => Ok(values),
         }
     }

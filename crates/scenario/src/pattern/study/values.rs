@@ -1,6 +1,6 @@
 //! Parameters of a model, and the values that a reader gives them.
 
-use crate::pattern::settings::Mistake;
+use crate::pattern::settings::SettingProblem;
 use crate::reading::diagnostic::nearest;
 use faultlab_core::engine::{Rate, Share, Span};
 
@@ -92,7 +92,7 @@ impl Parameter {
     ///
     /// # Errors
     /// If it is none, or lies outside of the range.
-    pub fn read(&self, text: &str) -> Result<u64, Mistake> {
+    pub fn read(&self, text: &str) -> Result<u64, SettingProblem> {
         let text = text.trim();
         let example = self.write(self.default);
         let read = match self.unit {
@@ -110,7 +110,7 @@ impl Parameter {
         let Some(value) = read else {
             let message =
                 format!("`{text}` is no value for `{}`, which is written as in {}={example}", self.name, self.name);
-            return Err(Mistake::at([self.name], message, range));
+            return Err(SettingProblem::at([self.name], message, range));
         };
         if (self.least..=self.most).contains(&value) {
             return Ok(value);
@@ -119,7 +119,7 @@ impl Parameter {
             if value > self.most && !self.bound.is_empty() { format!(": {}", self.bound) } else { String::new() };
         let (shown, least, most) = (self.write(value), self.write(self.least), self.write(self.most));
         let message = format!("`{}` is {shown}, which is not between {least} and {most}{reason}", self.name);
-        Err(Mistake::at([self.name], message, range))
+        Err(SettingProblem::at([self.name], message, range))
     }
 }
 
@@ -140,7 +140,7 @@ impl Values {
     ///
     /// # Errors
     /// If there is no such parameter, or it cannot have this value.
-    pub fn set(&mut self, setting: &str) -> Result<(), Mistake> {
+    pub fn set(&mut self, setting: &str) -> Result<(), SettingProblem> {
         let names = || self.parameters.iter().map(|parameter| parameter.name);
         let Some((name, value)) = setting.split_once('=') else {
             let message = format!("`{setting}` sets nothing: a name, `=` and a value are expected");
@@ -148,13 +148,13 @@ impl Values {
             let help = named
                 .or(self.parameters.first())
                 .map_or(String::new(), |shown| format!("write it as in {}={}", shown.name, shown.write(shown.default)));
-            return Err(Mistake::at([setting], message, help));
+            return Err(SettingProblem::at([setting], message, help));
         };
         let name = name.trim();
         let Some(place) = names().position(|known| known == name) else {
             let all = format!("the parameters are: {}", names().collect::<Vec<_>>().join(", "));
             let help = nearest(name, names()).map_or(all, |best| format!("did you mean `{best}`?"));
-            return Err(Mistake::at([name], format!("there is no parameter `{name}`"), help));
+            return Err(SettingProblem::at([name], format!("there is no parameter `{name}`"), help));
         };
         self.values[place] = self.parameters[place].read(value)?;
         Ok(())

@@ -1,7 +1,7 @@
 //! A violation as a scenario. It is reported only after a run of that scenario has broken the same property.
 
 use super::CheckError;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::file::write::{self, Document};
 use crate::running::configured::AnyConfigured;
 use crate::running::run::{RunOptions, run};
@@ -38,7 +38,7 @@ impl Counterexample {
     pub(super) fn of(
         witness: Witness,
         is_shortest: bool,
-        mut file: Common,
+        mut file: Scenario,
         settings: &dyn AnyConfigured,
     ) -> Result<Self, CheckError> {
         let (property, nodes) = (witness.property, settings.nodes());

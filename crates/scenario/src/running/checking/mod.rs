@@ -9,7 +9,7 @@ pub use raising::CheckStage;
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
-use crate::file::own::Common;
+use crate::file::Scenario;
 use crate::reading::diagnostic::help_for;
 use crate::tables::check::CheckTable;
 use crate::tables::expect::Expect;
@@ -17,7 +17,7 @@ use faultlab_check::exhaustive::bounds::MOST_NODES;
 use faultlab_check::exhaustive::replay::LIVE;
 use faultlab_check::exhaustive::search::{Refusal, search};
 use faultlab_check::exhaustive::{Coverage, Ending, Explored, Options, Progress, Strategy};
-use faultlab_check::former;
+use faultlab_check::migrate;
 use faultlab_check::{NO_PANIC, Verdict};
 
 /// After a depth-first search has found a violation, a breadth-first one may visit so many states more to find a shorter one.
@@ -83,7 +83,7 @@ impl CheckError {
 
 /// Checks a valid scenario.
 pub(crate) fn check(
-    written: &Common,
+    written: &Scenario,
     settings: &dyn AnyConfigured,
     options: &Options,
     watch: &mut dyn FnMut(&Progress) -> bool,
@@ -101,7 +101,7 @@ pub(crate) fn check(
 /// One search, within these bounds.
 fn check_within(
     table: &CheckTable,
-    written: &Common,
+    written: &Scenario,
     settings: &dyn AnyConfigured,
     options: &Options,
     watch: &mut dyn FnMut(&Progress) -> bool,
@@ -154,14 +154,14 @@ fn check_within(
 }
 
 /// The properties that do not count: all but those that are named, or else those that the file ignores.
-fn ignored(file: &Common, settings: &dyn AnyConfigured, only: &[String]) -> Result<Vec<String>, CheckError> {
+fn ignored(file: &Scenario, settings: &dyn AnyConfigured, only: &[String]) -> Result<Vec<String>, CheckError> {
     if only.is_empty() {
         return Ok(file.expect.ignores.clone());
     }
     let live = file.check.as_ref().filter(|check| check.liveness).map(|_| LIVE);
     let mut all: Vec<String> = settings.properties().into_iter().chain(live).map(|claim| claim.name.into()).collect();
     let table = settings.about().former_properties;
-    let means = |name: &str, property: &str| former::means(table, name, property);
+    let means = |name: &str, property: &str| migrate::means(table, name, property);
     let exists = |name: &str| means(name, NO_PANIC.name) || all.iter().any(|property| means(name, property));
     if let Some(name) = only.iter().find(|name| !exists(name)) {
         let help = help_for("properties", name, all.iter().map(String::as_str));

@@ -31,7 +31,7 @@ mod trials;
 
 use super::parallel::cores;
 use draft::Draft;
-use faultlab_check::{PropertyStatus, former};
+use faultlab_check::{PropertyStatus, migrate};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
@@ -169,7 +169,7 @@ pub(crate) fn shrink_to(
         None => broken.first().ok_or(ShrinkError::NothingBreaks)?,
         Some(_) if broken.is_empty() => return Err(ShrinkError::NothingBreaks),
         Some(wanted) => {
-            broken.iter().find(|broken| former::means(table, wanted, broken.property)).ok_or_else(|| {
+            broken.iter().find(|broken| migrate::means(table, wanted, broken.property)).ok_or_else(|| {
                 let broken = broken.iter().map(|broken| broken.property).collect();
                 ShrinkError::OtherBreaks { wanted: wanted.to_owned(), broken }
             })?

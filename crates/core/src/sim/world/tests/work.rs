@@ -2,6 +2,7 @@
 
 use super::{at, millis};
 use crate::actor::{Actor, Context, Protocol};
+use crate::engine::Factor;
 use crate::engine::{Drift, NodeId, Time};
 use crate::sim::fault::{Action, Fault, Targets};
 use crate::sim::node_fault::{NodeFault, Slowness};
@@ -80,7 +81,7 @@ fn fired(node_fault: Option<NodeFault>) -> [usize; 3] {
 fn a_slow_machine_takes_longer_for_the_work_that_begins_meanwhile() {
     assert_eq!(fired(None), [12, 6, 4]);
     // The first worker is done at 60 ms, then at 90 ms and at 120 ms; the second at 60 ms, and then at 120 ms.
-    let slow = NodeFault::Slow(Slowness { work: 3, disk: 1 });
+    let slow = NodeFault::Slow(Slowness { work: Factor::whole(3), disk: Factor::whole(1) });
     assert_eq!(fired(Some(slow)), [8, 4, 4], "a timeout does not wait for the machine");
 }
 

@@ -59,7 +59,7 @@ fn the_faster_clocks_may_drift_the_shorter_is_a_lease() {
 fn the_defaults_have_no_problems_and_nonsense_has() {
     assert_eq!(Config::default().problems(), []);
     let nonsense = Config { nodes: 0, max_batch: 0, heartbeat: Span::from_millis(150), ..Config::default() }.problems();
-    let fields: Vec<_> = nonsense.into_iter().map(|problem| problem.path[1]).collect();
+    let fields: Vec<_> = nonsense.into_iter().map(|problem| problem.path[1].clone()).collect();
     assert_eq!(fields, ["nodes", "election_timeout", "max_batch"]);
 }
 

@@ -26,7 +26,7 @@ use super::{Acks, Config, Load};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
-use faultlab_core::sim::{Attachment, MaxUptime, World};
+use faultlab_core::sim::World;
 use ledger::Ledger;
 pub(super) use liveness::unfinished;
 use std::sync::Arc;
@@ -187,7 +187,7 @@ impl Monitor<Msg> for Audit {
         if self.config.acks == Acks::None {
             // A record succeeds when it is sent, even if no broker takes it.
             let [lost, sent] = ["lost", "reported"].map(|name| log.counts[name].into());
-            findings.attach(Attachment::new(MaxUptime::without(lost, sent)));
+            findings.observations().limit_uptime(lost, sent);
         }
         findings.remark(log);
         consumed.into_iter().for_each(|remark| findings.remark(remark));

@@ -13,7 +13,6 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
-use faultlab_scenario::Harmless;
 
 const MATCH: Property = Property::always(
     "replicas-match",
@@ -209,7 +208,7 @@ impl<P: Replicated> Monitor<P> for Copies {
         if world.stats().note(FAILOVERS.name) == 0 && all_up(world) {
             harmless.extend(["wait", "fencing"]);
         }
-        Harmless::note(&harmless, findings);
+        findings.observations().harmless_settings.extend(harmless);
         if self.successions.is_empty() && self.groups.iter().any(|group| may_lose_last_writes(world, group)) {
             findings.untested("no-write-is-lost", "the run ended in a fault, and only the primary had its last writes");
         }

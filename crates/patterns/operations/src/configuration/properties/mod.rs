@@ -23,7 +23,7 @@ use answers::Answers;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
-use faultlab_core::sim::{Attachment, MaxUptime, World};
+use faultlab_core::sim::World;
 use instances::Seen;
 pub(super) use lookahead::monitor as lookahead;
 use servers::Copied;
@@ -229,7 +229,7 @@ impl Monitor<Msg> for Watchman {
         let lasting =
             self.seen.iter().filter_map(|seen| Some(u128::from(world.now().since(seen.out_since?).as_nanos())));
         let all = u128::from(world.now().as_nanos()) * self.seen.len() as u128;
-        findings.attach(Attachment::new(MaxUptime::without(self.downtime + lasting.sum::<u128>(), all)));
+        findings.observations().limit_uptime(self.downtime + lasting.sum::<u128>(), all);
         let is_stopped = |instance: &Instance| instance.running().is_some() && !instance.serves();
         let is_doomed = |instance: &Instance| instance.running().is_some_and(|it| it.quality() == Quality::Harmful);
         if running().any(|(node, _)| world.actor::<Instance>(node).is_some_and(is_stopped)) {

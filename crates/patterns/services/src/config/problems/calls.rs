@@ -5,7 +5,7 @@ use super::super::{Config, Load, Service, service_in};
 use super::Found;
 use super::resources::limit_problem;
 use faultlab_core::engine::{Share, Span};
-use faultlab_scenario::Mistake;
+use faultlab_scenario::SettingProblem;
 
 /// A setting, what is wrong with it, and the cure.
 type Wrong = (&'static str, String, &'static str);
@@ -14,7 +14,7 @@ impl Found<'_> {
     pub(super) fn settings(&mut self, load: &Load, latency: Span) {
         let config = self.config;
         let shared = keys(&config.calls);
-        let mut mistakes: Vec<Mistake> = Vec::new();
+        let mut mistakes: Vec<SettingProblem> = Vec::new();
         let mut retried = false;
         let mut per_connection = false;
         let mut weighted = false;
@@ -34,7 +34,7 @@ impl Found<'_> {
                 let is_shared =
                     shared.contains_key(key) && !keys(&own).contains_key(key) || own == CallSettings::default();
                 let table = if is_shared { vec!["config".to_owned(), "calls".to_owned()] } else { path.clone() };
-                let mistake = Mistake::at(table.into_iter().chain([key.to_owned()]), message, help);
+                let mistake = SettingProblem::at(table.into_iter().chain([key.to_owned()]), message, help);
                 if !mistakes.contains(&mistake) {
                     mistakes.push(mistake);
                 }

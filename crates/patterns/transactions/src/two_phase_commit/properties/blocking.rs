@@ -8,7 +8,6 @@ use crate::two_phase_commit::{CONCLUDED, Phases};
 use faultlab_check::Findings;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
-use faultlab_scenario::Harmless;
 
 /// How many delays of messages and disks a transaction holds its locks for.
 const STEPS: u64 = 24;
@@ -50,7 +49,7 @@ impl Promises {
             }
         }
         if self.phases == Phases::Three && world.stats().note(CONCLUDED.name) == 0 && !is_blocked {
-            Harmless::note(&["phases"], findings);
+            findings.observations().harmless_settings.push("phases");
         }
     }
 }

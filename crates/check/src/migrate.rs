@@ -31,7 +31,7 @@ const RENAMED: [&str; 10] = [
 ];
 
 /// Gives a name from a stored journal its present ending. A property that is gone keeps its name, which says what broke.
-pub fn migrate(name: &mut String) {
+pub fn rename(name: &mut String) {
     if let Some(stem) = name.strip_suffix(FORMER_ENDING).filter(|stem| RENAMED.contains(stem)) {
         *name = format!("{stem}{ENDING}");
     }

@@ -1,21 +1,22 @@
 //! Dates a violation that the judge has found at the end of a run. A shrinker can drop all that came later.
 
-use faultlab_check::Verdict;
+use super::Verdict;
 use faultlab_core::engine::Time;
 use faultlab_history::history::{History, Moment};
 use faultlab_history::judgement::{Request, Subject};
 
 /// A history that has failed, and how it was judged. Only a shrinker needs its date, which takes several more judgements.
-pub(in super::super) struct Failed {
-    pub(in super::super) property: &'static str,
-    pub(super) model: &'static str,
-    pub(super) levels: Vec<Request>,
-    pub(super) history: History,
+#[derive(Clone, Debug)]
+pub struct FailedHistory {
+    pub property: &'static str,
+    pub model: &'static str,
+    pub levels: Vec<Request>,
+    pub history: History,
 }
 
-impl Failed {
+impl FailedHistory {
     /// The time of the answer after which the history no longer fitted its model.
-    pub(in super::super) fn witnessed(&self) -> Option<Time> {
+    pub fn witnessed(&self) -> Option<Time> {
         let ends = self.history.operations.iter().filter_map(|operation| operation.completion.as_ref());
         let mut ends: Vec<Moment> = ends.map(|end| end.at).collect();
         ends.sort_unstable();
@@ -54,7 +55,8 @@ mod tests {
                 recorder.end(process, Outcome::Ok, output, Time::from_nanos(time + 5));
             }
             let history = recorder.history().clone();
-            let failed = Failed { property: "", model: "cas-register", levels: vec![Request::default()], history };
+            let failed =
+                FailedHistory { property: "", model: "cas-register", levels: vec![Request::default()], history };
             assert_eq!(failed.witnessed(), expected.map(Time::from_nanos));
         }
     }
