@@ -8,17 +8,24 @@
 #[path = "../crates/history/src/tests/sample.rs"]
 mod sample;
 
-use faultlab::check::Verdict;
-use faultlab::check::history::{Datum, Event, EventKind, History, Recorder};
-use faultlab::check::judgement::{Request, Subject};
-use faultlab::check::linearizability::{Limits, Linearizability, check};
-use faultlab::check::models::{
-    Model, cas_register::CasRegister, counter::Counter, key_value::KeyValue, list::List, lock::Lock, queue::Queue,
-    register::Register, set::Set,
-};
-use faultlab::check::transactions::generate::{self, Engine, Settings};
-use faultlab::check::transactions::{self, Workload};
-use faultlab::engine::trace::Outcome;
+use faultlab_check::Verdict;
+use faultlab_check::history::{Datum, Event, EventKind, History, Recorder};
+use faultlab_check::judgement::{Request, Subject};
+use faultlab_check::linearizability::{Limits, Linearizability, check};
+use faultlab_check::models::Model;
+use faultlab_check::models::cas_register::CasRegister;
+use faultlab_check::models::counter::Counter;
+use faultlab_check::models::key_value::KeyValue;
+use faultlab_check::models::list::List;
+use faultlab_check::models::lock::Lock;
+use faultlab_check::models::queue::Queue;
+use faultlab_check::models::register::Register;
+use faultlab_check::models::set::Set;
+use faultlab_check::transactions;
+use faultlab_check::transactions::Workload;
+use faultlab_check::transactions::generate;
+use faultlab_check::transactions::generate::{Engine, Settings};
+use faultlab_core::engine::trace::Outcome;
 use sample::Sample;
 use std::path::PathBuf;
 use std::time::Instant;

@@ -8,11 +8,15 @@
 mod sample;
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use faultlab::check::Verdict;
-use faultlab::check::history::History;
-use faultlab::check::judgement::{Request, Subject};
-use faultlab::check::linearizability::{Found, Limits, Linearizability, check, search};
-use faultlab::check::models::{Model, list::List, queue::Queue, reading::parts, register::Register};
+use faultlab_check::Verdict;
+use faultlab_check::history::History;
+use faultlab_check::judgement::{Request, Subject};
+use faultlab_check::linearizability::{Found, Limits, Linearizability, check, search};
+use faultlab_check::models::Model;
+use faultlab_check::models::list::List;
+use faultlab_check::models::queue::Queue;
+use faultlab_check::models::reading::parts;
+use faultlab_check::models::register::Register;
 use sample::Sample;
 use std::hint::black_box;
 use std::path::PathBuf;

@@ -4,9 +4,11 @@
 //! producers and 2 consumers, with every property on. The producers are asked for 200,000 records a second, one or more at a time.
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::check::Verdict;
-use faultlab::patterns::{self, log};
-use faultlab::scenario::{self, RunOptions};
+use faultlab::patterns;
+use faultlab_check::Verdict;
+use faultlab_data::log;
+use faultlab_scenario as scenario;
+use faultlab_scenario::RunOptions;
 
 fn text(records: u32) -> String {
     let rate = 200_000 / records;

@@ -5,18 +5,19 @@
 //! servers that lose one message in a hundred, and 10,000 commands, one at a time or 16.
 
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::check::Judge;
-use faultlab::engine::Share;
 use faultlab::patterns;
-use faultlab::patterns::raft::members::Members;
-use faultlab::patterns::raft::properties::{Safety, Snapshots};
-use faultlab::patterns::raft::server::core_of;
-use faultlab::patterns::raft::watch::Watch as Watched;
-use faultlab::patterns::raft::workload::{Load, Mix};
-use faultlab::patterns::raft::{Config, Msg, Raft, Store};
 use faultlab::prelude::*;
-use faultlab::scenario::{self, Pace, Pattern, RunOptions};
-use faultlab::sim::{Setup, World, workload};
+use faultlab_check::Judge;
+use faultlab_consensus::raft::members::Members;
+use faultlab_consensus::raft::properties::{Safety, Snapshots};
+use faultlab_consensus::raft::server::core_of;
+use faultlab_consensus::raft::watch::Watch as Watched;
+use faultlab_consensus::raft::workload::{Load, Mix};
+use faultlab_consensus::raft::{Config, Msg, Raft, Store};
+use faultlab_core::engine::Share;
+use faultlab_core::sim::{Setup, World, workload};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{Pace, Pattern, RunOptions};
 use std::hint::black_box;
 
 fn world() -> World<Msg> {
@@ -24,7 +25,7 @@ fn world() -> World<Msg> {
     let mut setup = Setup::new(Raft::cluster(&config, &load), 7, Span::from_secs(100));
     let (workload, pace) = <Raft as Pattern>::load(&config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency = faultlab::engine::distribution::Distribution::Uniform(SpanRange::new(
+    setup.network.latency = faultlab_core::engine::distribution::Distribution::Uniform(SpanRange::new(
         Span::from_millis(1),
         Span::from_millis(8),
     ));
@@ -79,12 +80,12 @@ fn busy(clients: u32) -> World<Msg> {
     let mut setup = Setup::new(Raft::cluster(&config, &load), 7, Span::from_secs(100_000));
     let (workload, pace) = <Raft as Pattern>::load(&config, &load);
     setup.load = Some(workload::Load { workload, pace, from: Time::ZERO, until: Time::MAX });
-    setup.network.latency = faultlab::engine::distribution::Distribution::Uniform(SpanRange::new(
+    setup.network.latency = faultlab_core::engine::distribution::Distribution::Uniform(SpanRange::new(
         Span::from_millis(1),
         Span::from_millis(3),
     ));
     setup.network.loss = Share::from_ppm(10_000);
-    setup.sync = faultlab::engine::distribution::Distribution::Constant(Span::from_micros(100));
+    setup.sync = faultlab_core::engine::distribution::Distribution::Constant(Span::from_micros(100));
     World::new(setup)
 }
 

@@ -4,9 +4,10 @@
 //! times a second each, every property on; three registries that share a log, three peers, or one.
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::check::Verdict;
 use faultlab::patterns;
-use faultlab::scenario::{self, RunOptions};
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::RunOptions;
 use std::hint::black_box;
 
 const SECONDS: u64 = 100;

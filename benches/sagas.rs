@@ -4,14 +4,14 @@
 //! property on. `two` transfers between two banks, as most are; `five` has a step at each of the five.
 
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::actor::Protocol;
-use faultlab::check::{Judge, Monitor};
-use faultlab::engine::distribution::Distribution;
-use faultlab::patterns::business::{Business, Traffic};
-use faultlab::patterns::{outbox, saga, tcc};
 use faultlab::prelude::*;
-use faultlab::scenario::{Pace, Pattern};
-use faultlab::sim::{Setup, World, workload};
+use faultlab_check::{Judge, Monitor};
+use faultlab_core::actor::Protocol;
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::sim::{Setup, World, workload};
+use faultlab_scenario::{Pace, Pattern};
+use faultlab_transactions::business::{Business, Traffic};
+use faultlab_transactions::{outbox, saga, tcc};
 use std::hint::black_box;
 
 const TRANSACTIONS: u64 = 5_000;

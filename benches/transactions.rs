@@ -5,9 +5,10 @@
 //! skews to be found). Process and real-time orders count. `text` reads the same history from Jepsen's notation first.
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::check::Verdict;
-use faultlab::check::transactions::generate::{self, Engine, Settings};
-use faultlab::check::transactions::{Level, Options, Workload, check, edn, judge};
+use faultlab_check::Verdict;
+use faultlab_check::transactions::generate;
+use faultlab_check::transactions::generate::{Engine, Settings};
+use faultlab_check::transactions::{Level, Options, Workload, check, edn, judge};
 use std::hint::black_box;
 
 const TRANSACTIONS: u32 = 100_000;

@@ -5,14 +5,14 @@
 //! between two of the banks, in `all-five` between all of them.
 
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::check::Judge;
-use faultlab::engine::distribution::Distribution;
-use faultlab::patterns::business::{Business, Traffic};
-use faultlab::patterns::two_phase_commit::message::Msg;
-use faultlab::patterns::two_phase_commit::{Config, Load, TwoPhaseCommit};
 use faultlab::prelude::*;
-use faultlab::scenario::{Pace, Pattern};
-use faultlab::sim::{Setup, World, workload};
+use faultlab_check::Judge;
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::sim::{Setup, World, workload};
+use faultlab_scenario::{Pace, Pattern};
+use faultlab_transactions::business::{Business, Traffic};
+use faultlab_transactions::two_phase_commit::message::Msg;
+use faultlab_transactions::two_phase_commit::{Config, Load, TwoPhaseCommit};
 use std::hint::black_box;
 
 const TRANSACTIONS: u64 = 10_000;

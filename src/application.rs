@@ -24,10 +24,10 @@
 //!
 //! `faultlab new shop --application --language rust` writes a crate with such a test.
 
-use crate::scenario::study::Study;
-use crate::scenario::{AnyPattern, AnyScenario, Bug, Counter, Document, Problem, ScenarioError, SettingInfo};
 use crate::testing::Test;
 use faultlab_programs::{Process, Scenario, commands};
+use faultlab_scenario::study::Study;
+use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Counter, Document, Problem, ScenarioError, SettingInfo};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::{env, iter, thread};
@@ -110,7 +110,7 @@ impl Binaries {
 }
 
 impl AnyPattern for Binaries {
-    crate::scenario::forward! { |_| Process;
+    faultlab_scenario::forward! { |_| Process;
         name: &'static str, summary: &'static str, essay: &'static str, roles: &'static [&'static str],
         claims: Vec<crate::check::Property>, bugs: &'static [Bug], studies: &'static [Study], counters: &'static [Counter],
         gauges: Vec<(&'static str, &'static str)>, config_settings: Vec<SettingInfo>, load_settings: Vec<SettingInfo>,

@@ -23,7 +23,7 @@ pub fn main_with_book(book: fn() -> Texts, chinese: fn() -> Texts) -> ExitCode {
 /// Runs the command for a program that has patterns of its own, beside those of Faultlab.
 ///
 /// ```no_run
-/// # use faultlab::patterns::echo::Echo as MyStore;
+/// # use faultlab::against::echo::Echo as MyStore;
 /// fn main() -> std::process::ExitCode {
 ///     faultlab::cli::main_with(&[&MyStore])
 /// }

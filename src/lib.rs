@@ -102,37 +102,40 @@
 //! - `application`: tests of a crate's own binaries under faults, such as a service on tokio; `process` brings it along.
 //! - `lab`: the lessons of the command.
 //! - `ops`: what the command does, as functions, such as `ops::impact`.
-//! - `page`: a run as one HTML file (`report::explorer`).
+//! - `page`: a page for each failure of a test.
 //! - `proptest`: faults, operations and settings as strategies (`testing::proptest`).
 //!
 //! # Where things are
 //!
-//! This crate re-exports those of the workspace (ARCHITECTURE.md has the whole picture). From low to high:
-//!
-//! - [`engine`]: time, random choices, the event queue, network, disk, metrics, traces;
-//! - [`actor`]: the program of one node as a plain value;
-//! - [`policy`]: breakers, balancers, limiters and their like, also a crate for production code, `faultlab-policy`;
-//! - [`sim`]: the simulator;
-//! - [`check`]: properties of runs, and their judgement;
-//! - [`report`]: traces as files and as pictures;
-//! - [`scenario`]: scenario files, from text to report;
-//! - [`explore`]: many runs of one scenario, and shrinking what fails;
+//! - [`prelude`]: what an actor and its test need;
+//! - [`actor`], [`engine`] and [`sim`]: the program of one node, time and random choices, and the simulator;
+//! - [`check`]: properties and their monitors;
 //! - [`testing`]: property tests in an ordinary `#[test]`;
-//! - `application`: such tests of a crate's own binaries, with the default features;
-//! - [`kit`]: what a pattern need not write itself;
-//! - [`patterns`]: the patterns themselves;
-//! - [`against`]: what a property test of one of them needs;
-//! - `import`: scenarios from traces and compose files, with the default features;
-//! - `ops`: one function for each operation of the command, with the default features;
-//! - `cli`: the command, with the default features.
+//! - [`against`]: what such a test of one of Faultlab's patterns needs;
+//! - `application`: such tests of a crate's own binaries;
+//! - [`scenario`] and [`kit`]: patterns of your own, with settings and planted bugs;
+//! - `patterns`: the list of all patterns, and Raft for your own state machine;
+//! - `ops` and [`explore`]: one function for each operation of the command, and their results;
+//! - `cli`: the command with patterns of your own.
+//!
+//! What this crate names is the interface. The crates behind it may change in any version, and so may the types of theirs that a
+//! signature here mentions without a link.
 
 #![cfg_attr(docsrs, feature(doc_cfg))]
+#![deny(missing_docs)]
 
+pub mod actor;
 pub mod against;
 #[cfg(feature = "application")]
 pub mod application;
+pub mod check;
 #[cfg(feature = "cli")]
 pub mod cli;
+pub mod engine;
+pub mod explore;
+pub mod kit;
+#[cfg(feature = "ops")]
+pub mod ops;
 #[cfg(any(
     feature = "basics",
     feature = "consensus",
@@ -147,37 +150,9 @@ pub mod cli;
 ))]
 pub mod patterns;
 pub mod prelude;
-pub mod report;
+pub mod scenario;
+pub mod sim;
 
-#[doc(inline)]
-pub use faultlab_check as check;
-#[doc(inline)]
-pub use faultlab_core::{actor, engine, protocol, sim};
-#[cfg(feature = "cli")]
-#[doc(inline)]
-pub use faultlab_import as import;
-/// What the command does, as functions that return typed results.
-///
-/// ```
-/// use faultlab::ops::{self, Control, Limits, Source};
-///
-/// let source = Source::new("raft.toml", "title = 'Raft'\npattern = 'raft'\nduration = '2s'");
-/// let loaded = ops::load(faultlab::patterns::ALL, source, &Limits::default())?;
-/// let mut options = ops::sweep::Options::default();
-/// options.seeds = 0..5;
-/// let swept = ops::sweep(&loaded, &options, &mut Control::default())?;
-/// assert!(swept.first_failure().is_none());
-/// # Ok::<(), ops::Error>(())
-/// ```
-///
-#[cfg(feature = "ops")]
-#[doc(inline)]
-pub use faultlab_ops as ops;
-#[doc(inline)]
-pub use faultlab_policy as policy;
-#[doc(inline)]
-pub use faultlab_scenario as scenario;
-#[doc(inline)]
-pub use faultlab_scenario::{counters, kit, planted_bugs, settings};
-#[doc(inline)]
-pub use faultlab_search::{explore, testing};
+pub use faultlab_core::protocol;
+pub use faultlab_scenario::{counters, planted_bugs, settings};
+pub use faultlab_search::testing;

@@ -1,68 +1,47 @@
-//! The patterns. Each group is a crate, and has a feature with its name.
+//! The patterns that come with Faultlab. Each group of them has a feature with its name.
 //!
-//! A pattern is reached as `patterns::raft`, whatever its group, and `services` also as `patterns::architecture`. It uses the layers below and the components that it declares; a
-//! replicated registry, for example, holds the core of Raft. Nothing below the groups knows a pattern by name.
-
-#[cfg(feature = "basics")]
-#[doc(inline)]
-pub use faultlab_basics::{self as basics, echo, ids};
-#[cfg(feature = "consensus")]
-#[doc(inline)]
-pub use faultlab_consensus::{self as consensus, lock, paxos, raft, redlock};
-#[cfg(feature = "data")]
-#[doc(inline)]
-pub use faultlab_data::{self as data, cache, crdt, failover, keyspace, log, quorum, replication, shards};
-#[cfg(feature = "discovery")]
-#[doc(inline)]
-pub use faultlab_discovery::{self as discovery, gossip, registry};
-#[cfg(feature = "edge")]
-#[doc(inline)]
-pub use faultlab_edge::{self as edge, federated, twin};
-#[cfg(feature = "operations")]
-#[doc(inline)]
-pub use faultlab_operations::{self as operations, configuration, operator};
-#[cfg(feature = "physics")]
-#[doc(inline)]
-pub use faultlab_physics::{self as physics, quantum, spiking};
-#[cfg(feature = "process")]
-#[doc(inline)]
-pub use faultlab_programs as programs;
-#[doc(inline)]
-pub use faultlab_scenario::Group;
-#[cfg(feature = "security")]
-#[doc(inline)]
-pub use faultlab_security::{self as security, bft, chain, trust};
-#[cfg(feature = "services")]
-#[doc(inline)]
-pub use faultlab_services::{self as architecture, self as services};
-#[cfg(feature = "transactions")]
-#[doc(inline)]
-pub use faultlab_transactions::{self as transactions, barrier, business, outbox, queue, saga, tcc, two_phase_commit};
+//! [`against`](crate::against) has what a test of one of them needs.
 
 use crate::scenario::AnyPattern;
+
+pub use faultlab_scenario::Group;
+
+/// The core of Raft, to replicate a state machine of your own.
+#[cfg(feature = "consensus")]
+pub mod raft {
+    pub use faultlab_consensus::raft::{
+        Bug, CatchUp, Change, Changes, Core, Reads, Settings, StateMachine, disk, message,
+    };
+}
+
+/// Real programs as nodes. They start processes, so they are not among [`ALL`].
+#[cfg(feature = "process")]
+pub mod programs {
+    pub use faultlab_programs::{Gate, Process, init, require_consent};
+}
 
 /// Every pattern by its group, in the order in which a newcomer should meet them.
 pub static GROUPS: &[Group] = &[
     #[cfg(feature = "basics")]
-    basics::GROUP,
+    faultlab_basics::GROUP,
     #[cfg(feature = "consensus")]
-    consensus::GROUP,
+    faultlab_consensus::GROUP,
     #[cfg(feature = "data")]
-    data::GROUP,
+    faultlab_data::GROUP,
     #[cfg(feature = "discovery")]
-    discovery::GROUP,
+    faultlab_discovery::GROUP,
     #[cfg(feature = "operations")]
-    operations::GROUP,
+    faultlab_operations::GROUP,
     #[cfg(feature = "services")]
-    architecture::GROUP,
+    faultlab_services::GROUP,
     #[cfg(feature = "transactions")]
-    transactions::GROUP,
+    faultlab_transactions::GROUP,
     #[cfg(feature = "security")]
-    security::GROUP,
+    faultlab_security::GROUP,
     #[cfg(feature = "edge")]
-    edge::GROUP,
+    faultlab_edge::GROUP,
     #[cfg(feature = "physics")]
-    physics::GROUP,
+    faultlab_physics::GROUP,
 ];
 
 /// Every pattern, in the order of the groups.

@@ -8,9 +8,10 @@
 mod beginnings;
 mod common;
 
-use faultlab::check::Verdict;
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, RunOptions};
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, RunOptions};
 use std::fmt::Write as _;
 
 fn load((name, text): (String, String)) -> (String, Box<dyn AnyScenario>) {
@@ -74,7 +75,7 @@ fn a_trace_is_the_same_bytes_twice() {
     let write = || {
         let report = scenario.run(&RunOptions { seed: None, trace: true });
         let mut bytes = Vec::new();
-        faultlab::report::jsonl::write(&report.trace.unwrap(), &mut bytes).unwrap();
+        faultlab_report::jsonl::write(&report.trace.unwrap(), &mut bytes).unwrap();
         bytes
     };
     assert_eq!(write(), write());

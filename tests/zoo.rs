@@ -3,15 +3,16 @@
 //! what is right.
 #![cfg(feature = "patterns")]
 
-use faultlab::check::PropertyStatus;
-use faultlab::check::Verdict;
-use faultlab::explore::mix::Mix;
-use faultlab::explore::outcome::Outcome;
-use faultlab::explore::scoreboard;
-use faultlab::explore::shrink::{Budget, shrink};
-use faultlab::explore::sweep::Sweep;
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyPattern, AnyScenario, Bug, Orders, RunOptions, RunReport};
+use faultlab_check::PropertyStatus;
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, RunReport};
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::outcome::Outcome;
+use faultlab_search::explore::scoreboard;
+use faultlab_search::explore::shrink::{Budget, shrink};
+use faultlab_search::explore::sweep::Sweep;
 use std::ops::{ControlFlow, Range};
 use std::path::Path;
 

@@ -1,9 +1,9 @@
 //! Small clusters that keep the simulator busy and do nearly nothing themselves.
 
-use faultlab::engine::distribution::Distribution;
-use faultlab::engine::network::LinkSettings;
 use faultlab::prelude::*;
-use faultlab::sim::{Cluster, Limits, Setup, World};
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::engine::network::LinkSettings;
+use faultlab_core::sim::{Cluster, Limits, Setup, World};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Msg {

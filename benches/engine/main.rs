@@ -7,7 +7,7 @@ mod clusters;
 
 use clusters::{Msg, gossip, heartbeats, ping_pong, run, service, uniform, world};
 use criterion::{BatchSize, Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::sim::World;
+use faultlab_core::sim::World;
 use std::hint::black_box;
 
 fn bench(criterion: &mut Criterion) {

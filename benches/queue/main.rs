@@ -6,8 +6,8 @@
 mod rivals;
 
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
-use faultlab::engine::queue::{EventId, Queue};
-use faultlab::engine::{Span, Time};
+use faultlab_core::engine::queue::{EventId, Queue};
+use faultlab_core::engine::{Span, Time};
 use rivals::{HeapWithTombstones, IndexedHeap, PlainCalendar};
 use std::hint::black_box;
 

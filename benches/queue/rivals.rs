@@ -1,7 +1,7 @@
 //! The queues to beat, each as plain as it can be while ordering by time and then by sequence number.
 
 use super::{Payload, Pending};
-use faultlab::engine::Time;
+use faultlab_core::engine::Time;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 

@@ -265,7 +265,7 @@ fn explain_tells_of_every_fault_with_a_scenario_to_run() {
     };
     snapshot!("explain_one_way", explain("one_way"));
     let all = explain("faults");
-    for fault in faultlab::scenario::faults() {
+    for fault in faultlab_scenario::faults() {
         let own = explain(&fault.name);
         let is_for_programs = own.contains("`process`") && own.contains("faultlab show process/");
         assert!(own.contains("faultlab run scenarios/") || is_for_programs, "{own}");

@@ -1,13 +1,13 @@
 //! Former names of properties mean the present ones. A property that was only renamed keeps its released name in JSON.
 
 use super::support::{Place, code};
-use faultlab::check::{Findings, Property, Verdict};
-use faultlab::engine::random::Stream;
-use faultlab::engine::trace::Outcome as Ended;
-use faultlab::explore::shrink::{Budget, shrink};
 use faultlab::prelude::*;
-use faultlab::scenario::{AnyPattern, AnyScenario, NoSettings, Pattern, RunOptions};
-use faultlab::sim::workload::{Pace, Workload};
+use faultlab_check::{Findings, Property, Verdict};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::Outcome as Ended;
+use faultlab_core::sim::workload::{Pace, Workload};
+use faultlab_scenario::{AnyPattern, AnyScenario, NoSettings, Pattern, RunOptions};
+use faultlab_search::explore::shrink::{Budget, shrink};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Msg;

@@ -2,7 +2,7 @@
 
 use crate::support::{Place, code, steady};
 use faultlab::patterns;
-use faultlab::scenario::load;
+use faultlab_scenario::load;
 
 /// The least that a scenario says.
 const HEAD: &str = "title    = \"A test\"\npattern  = \"echo\"\nduration = \"20s\"\n";

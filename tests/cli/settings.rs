@@ -1,7 +1,7 @@
 //! Every setting that the schema names: an unknown key beside it is refused, and so is, or is run, the largest value in it.
 
 use faultlab::patterns;
-use faultlab::scenario::{AnyPattern, RunOptions, load};
+use faultlab_scenario::{AnyPattern, RunOptions, load};
 use serde_json::{Value, json};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

@@ -3,7 +3,8 @@
 use super::common;
 use super::support::{GOOD, Place, code};
 use faultlab::patterns;
-use faultlab::scenario::{self, Document, RunOptions};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{Document, RunOptions};
 use serde_json::Value;
 
 const ONE_IN_TWENTY: &str = r#"

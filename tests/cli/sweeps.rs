@@ -1,8 +1,8 @@
 //! `faultlab sweep`, `faultlab merge` and `faultlab bugs`.
 
 use crate::support::{Place, code, steady};
-use faultlab::explore::mix::Mix;
-use faultlab::patterns::raft::Raft;
+use faultlab_consensus::raft::Raft;
+use faultlab_search::explore::mix::Mix;
 use std::fs::OpenOptions;
 
 const DOUBLE: &str = r#"

@@ -3,9 +3,10 @@
 //! Each scenario kills the server that the clients ask, and gives them settings in which a second timer interferes. A client
 //! that forgets the silence of its server stays with it until the run ends.
 
-use faultlab::check::Verdict;
 use faultlab::patterns;
-use faultlab::scenario::{self, RunOptions};
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::RunOptions;
 
 /// The name of each scenario, its pattern, and its text below the first lines.
 const SCENARIOS: &[(&str, &str, &str)] = &[

@@ -1,11 +1,11 @@
 //! The model checker against the simulator, against itself without reductions, and on protocols whose faults are known.
 //! The published numbers of states are tests of `examples/model_checking`.
 
-use faultlab::check::exhaustive::{Coverage, Ending};
-use faultlab::check::{Findings, Memory, Property, Verdict};
-use faultlab::engine::digest::Digest;
 use faultlab::prelude::*;
 use faultlab::testing::{Exhaustive, invariant};
+use faultlab_check::exhaustive::{Coverage, Ending};
+use faultlab_check::{Findings, Memory, Property, Verdict};
+use faultlab_core::engine::digest::Digest;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 

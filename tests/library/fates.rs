@@ -3,14 +3,14 @@
 //!
 //! The nodes here send by the clock and answer nothing, so that who sends what does not depend on what arrives.
 
-use faultlab::engine::network::LinkSettings;
-use faultlab::engine::network::pipe::Bandwidth;
-use faultlab::engine::network::window::{Change, Degraded, MessageFault, Release, Selection, Which};
-use faultlab::engine::trace::{Delivery, Record, RecordKind, Sink};
-use faultlab::engine::{ByteRate, NodeId, Share, Span, SpanRange, Time};
 use faultlab::prelude::*;
-use faultlab::sim::fault::{Action, Fault, Links, Targets};
-use faultlab::sim::{Cluster, Setup, World};
+use faultlab_core::engine::network::LinkSettings;
+use faultlab_core::engine::network::pipe::Bandwidth;
+use faultlab_core::engine::network::window::{Change, Degraded, MessageFault, Release, Selection, Which};
+use faultlab_core::engine::trace::{Delivery, Record, RecordKind, Sink};
+use faultlab_core::engine::{ByteRate, NodeId, Share, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Links, Targets};
+use faultlab_core::sim::{Cluster, Setup, World};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

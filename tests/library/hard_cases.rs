@@ -1,8 +1,9 @@
 //! Scenarios that once made a right system look wrong, or the tool hang or fall over.
 
-use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
-use faultlab::scenario::{self, RunOptions, RunReport};
+use faultlab_check::{PropertyStatus, Verdict};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{RunOptions, RunReport};
 
 fn run(text: &str) -> RunReport {
     scenario::load(patterns::ALL, "case.toml", text)

@@ -2,9 +2,10 @@
 //! teach faults show what they claim whatever the seed.
 
 use crate::common;
-use faultlab::check::Verdict;
 use faultlab::patterns;
-use faultlab::scenario::{self, RunOptions};
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::RunOptions;
 use std::collections::BTreeSet;
 use std::path::Path;
 

@@ -1,10 +1,11 @@
 //! What scenarios say of nodes, disks and clocks: mistakes are found at their line, with the range or a way out, and the
 //! scenarios that teach these faults show what they claim whatever the seed.
 
-use faultlab::check::Verdict;
-use faultlab::engine::trace::{Delivery, Record, RecordKind};
 use faultlab::patterns;
-use faultlab::scenario::{self, RunOptions};
+use faultlab_check::Verdict;
+use faultlab_core::engine::trace::{Delivery, Record, RecordKind};
+use faultlab_scenario as scenario;
+use faultlab_scenario::RunOptions;
 use std::path::Path;
 
 const HEAD: &str = "title = \"t\"\npattern = \"echo\"\nduration = \"10s\"\n";
@@ -118,7 +119,7 @@ fn the_lessons_hold_for_other_seeds() {
 }
 
 /// A run of two-phase commit with this fault, and its trace.
-fn traced(fault: &str) -> faultlab::scenario::RunReport {
+fn traced(fault: &str) -> faultlab_scenario::RunReport {
     let text = format!(
         "title = \"t\"\npattern = \"two_phase_commit\"\nduration = \"5s\"\n[network]\nlatency = \"1ms..8ms\"\n[[fault]]\n{fault}"
     );

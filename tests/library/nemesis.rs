@@ -1,8 +1,9 @@
 //! Random faults: what a nemesis did can be written down, and a core that is healed converges.
 
-use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, RunOptions};
+use faultlab_check::{PropertyStatus, Verdict};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, RunOptions};
 
 fn load(text: &str) -> Box<dyn AnyScenario> {
     scenario::load(patterns::ALL, "test.toml", text).unwrap_or_else(|error| panic!("{error:?}\n{text}"))
@@ -110,7 +111,7 @@ fn settling_heals_the_core_and_nobody_else() {
     let settles = report.properties.iter().find(|property| property.judged.claim.name == "core-settles").unwrap();
     assert!(matches!(settles.judged.standing, PropertyStatus::Happened(_)), "{:?}", settles.judged.standing);
     let starts = report.trace.unwrap().records.into_iter().filter(
-        |record| matches!(record.what, faultlab::engine::trace::RecordKind::Start { incarnation } if incarnation > 0),
+        |record| matches!(record.what, faultlab_core::engine::trace::RecordKind::Start { incarnation } if incarnation > 0),
     );
     assert_eq!(starts.count(), 3, "three of five servers are a core");
 }

@@ -296,7 +296,7 @@ fn no_interface_passes_a_sweep_of_a_file_that_misses_its_objective() {
         let answer = Simulator::new(patterns::ALL).answer(&request, &mut |_| true);
         assert!(answer.contains(&format!("\"verdict\":\"{word}\"")), "{answer}");
 
-        let test = Test::of(&patterns::services::Services).scenario(&text).seeds(6);
+        let test = Test::of(&faultlab_services::Services).scenario(&text).seeds(6);
         if verdict == Verdict::Pass {
             test.check();
             test.as_written().check();

@@ -1,11 +1,11 @@
 //! A handler that panics: the run ends with a verdict that names the node and what it said.
 
-use faultlab::check::{Judge, Lookahead, Monitor, PropertyStatus, Verdict};
-use faultlab::engine::random::Stream;
-use faultlab::engine::trace::{Outcome, RecordKind};
 use faultlab::prelude::*;
-use faultlab::scenario::{AnyPattern, Pattern, RunOptions, RunReport, SettingProblem, Status};
-use faultlab::sim::{Cluster, End, Setup, workload};
+use faultlab_check::{Judge, Lookahead, Monitor, PropertyStatus, Verdict};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::{Outcome, RecordKind};
+use faultlab_core::sim::{Cluster, End, Setup, workload};
+use faultlab_scenario::{AnyPattern, Pattern, RunOptions, RunReport, SettingProblem, Status};
 
 /// The one message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

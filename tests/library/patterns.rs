@@ -3,9 +3,9 @@
 //!
 //! What one pattern has of its own is tested in its folder in `crates/patterns/`.
 
-use faultlab::explore::study;
 use faultlab::patterns;
-use faultlab::scenario;
+use faultlab_scenario as scenario;
+use faultlab_search::explore::study;
 
 /// Patterns whose studies take little time; `studies` measures those of the others, with fewer trials.
 const QUICK: [&str; 3] = ["tcc", "saga", "outbox"];

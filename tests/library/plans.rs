@@ -2,9 +2,10 @@
 
 use crate::beginnings;
 use crate::common;
-use faultlab::check::{PropertyStatus, Verdict};
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, Class, Orders, PropertyReport, RunOptions, Status};
+use faultlab_check::{PropertyStatus, Verdict};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, Class, Orders, PropertyReport, RunOptions, Status};
 use std::thread;
 
 fn load(name: &str, text: &str) -> Box<dyn AnyScenario> {
@@ -54,7 +55,7 @@ fn the_faults_of_a_run_of_days_are_few_and_spread_over_it() {
     let scenario = load("days", "title = 'Days'\npattern = 'trust'\nduration = '3d'");
     for class in [Class::Faults, Class::Storm, Class::Zombies] {
         let plan = scenario.draw(class, Orders::default(), 1).document();
-        let begin = |fault: &toml::Value| fault["at"].as_str().unwrap().parse::<faultlab::engine::Span>().unwrap();
+        let begin = |fault: &toml::Value| fault["at"].as_str().unwrap().parse::<faultlab_core::engine::Span>().unwrap();
         let faults = plan.0["fault"].as_array().unwrap();
         assert!(faults.len() < 1_000, "{class}: {}", faults.len());
         assert!(faults.iter().map(begin).max() > "1d".parse().ok(), "{class}");
@@ -145,8 +146,8 @@ fn a_lease_that_is_new_ends_like_any_other() {
 /// A client of the lock got a new token when it renewed its lease, and wrote a number that it had read under the old one.
 #[test]
 fn a_new_token_ends_an_addition() {
-    let scenario = faultlab::explore::scoreboard::scenario(&patterns::lock::Lock, None).unwrap();
-    let class = faultlab::explore::mix::Mix::default().class(739);
+    let scenario = faultlab_search::explore::scoreboard::scenario(&faultlab_consensus::lock::Lock, None).unwrap();
+    let class = faultlab_search::explore::mix::Mix::default().class(739);
     let report = scenario.draw(class, Orders::default(), 739).run(&RunOptions::default());
     assert_eq!(report.violations().count(), 0, "{:?}", report.violations().collect::<Vec<_>>());
 }

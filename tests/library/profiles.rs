@@ -1,9 +1,11 @@
 //! Each profile of a real product says where its values come from, and behaves as `tests/profiles/compare.py` has seen the product behave.
 
-use faultlab::check::Verdict;
-use faultlab::engine::Span;
-use faultlab::patterns::{self, registry};
-use faultlab::scenario::{self, ProfileInfo, RunOptions};
+use faultlab::patterns;
+use faultlab_check::Verdict;
+use faultlab_core::engine::Span;
+use faultlab_discovery::registry;
+use faultlab_scenario as scenario;
+use faultlab_scenario::{ProfileInfo, RunOptions};
 use serde_json::{Value, json};
 
 /// Collects the strings that an enum of a schema allows.

@@ -1,13 +1,13 @@
 //! What the simulator promises about nodes, disks, timers, workloads and faults, seen through small actors.
 
-use faultlab::engine::distribution::Distribution;
-use faultlab::engine::network::LinkSettings;
-use faultlab::engine::random::Stream;
-use faultlab::engine::trace::{DropReason, Outcome, RecordKind, Recorder};
 use faultlab::prelude::*;
-use faultlab::sim::fault::{Action, Fault, Targets};
-use faultlab::sim::workload::{Load, Pace, Workload};
-use faultlab::sim::{Cluster, End, Limits, Setup, World};
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::engine::network::LinkSettings;
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::trace::{DropReason, Outcome, RecordKind, Recorder};
+use faultlab_core::sim::fault::{Action, Fault, Targets};
+use faultlab_core::sim::workload::{Load, Pace, Workload};
+use faultlab_core::sim::{Cluster, End, Limits, Setup, World};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Say(u64);

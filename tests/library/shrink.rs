@@ -1,8 +1,9 @@
 //! Shrinking real failures to the least that shows them.
 
-use faultlab::explore::shrink::{Budget, ShrinkError, Shrunk, shrink, shrink_on};
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyPattern, AnyScenario, Awaited, Class, Cutoff, Orders, RunOptions};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyPattern, AnyScenario, Awaited, Class, Cutoff, Orders, RunOptions};
+use faultlab_search::explore::shrink::{Budget, ShrinkError, Shrunk, shrink, shrink_on};
 
 fn load(text: &str) -> Box<dyn AnyScenario> {
     scenario::load(patterns::ALL, "test.toml", text).unwrap_or_else(|error| panic!("{error:?}\n{text}"))
@@ -19,7 +20,7 @@ fn shrunk(scenario: &dyn AnyScenario) -> (Shrunk, String) {
     println!("{text}\n{} {:?} {:?} {} runs", shrunk.property, shrunk.sizes, shrunk.events, shrunk.runs);
     let report = load(&text).run(&RunOptions::default());
     assert!(report.violations().any(|(name, _)| name == shrunk.property), "{text}");
-    assert_eq!(report.verdict, faultlab::check::Verdict::Pass, "{text}");
+    assert_eq!(report.verdict, faultlab_check::Verdict::Pass, "{text}");
     (shrunk, text)
 }
 

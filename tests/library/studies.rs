@@ -1,19 +1,19 @@
 //! Published results and formulas, with few trials: `faultlab reproduce` runs thousands.
 
-use faultlab::engine::distribution::Distribution;
-use faultlab::engine::network::window::{Change, MessageFault, Selection, Which};
-use faultlab::engine::random::{Domain, Stream};
-use faultlab::engine::{NodeId, Span, SpanRange, Time};
-use faultlab::explore::study::{measure, measure_at};
 use faultlab::patterns;
-use faultlab::patterns::raft::disk::{Content, Entries, Entry, Position, RaftWrite};
-use faultlab::patterns::raft::workload::Load;
-use faultlab::patterns::raft::{Config, Core, Disk, Msg, Raft, Server, Write};
 use faultlab::prelude::Durable;
-use faultlab::scenario::Pattern;
-use faultlab::scenario::study::{Model, Study};
-use faultlab::sim::fault::{Action, Fault, Links, Targets};
-use faultlab::sim::{Setup, World};
+use faultlab_consensus::raft::disk::{Content, Entries, Entry, Position, RaftWrite};
+use faultlab_consensus::raft::workload::Load;
+use faultlab_consensus::raft::{Config, Core, Disk, Msg, Raft, Server, Write};
+use faultlab_core::engine::distribution::Distribution;
+use faultlab_core::engine::network::window::{Change, MessageFault, Selection, Which};
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
+use faultlab_core::sim::fault::{Action, Fault, Links, Targets};
+use faultlab_core::sim::{Setup, World};
+use faultlab_scenario::Pattern;
+use faultlab_scenario::study::{Model, Study};
+use faultlab_search::explore::study::{measure, measure_at};
 
 fn study(name: &str) -> &'static Study {
     let mut studies = patterns::ALL.iter().flat_map(|pattern| pattern.studies());

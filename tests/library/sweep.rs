@@ -1,15 +1,16 @@
 //! Sweeps as a library: the order in which outcomes are heard, and what happens when Faultlab itself breaks.
 
-use faultlab::engine::Span;
-use faultlab::engine::trace::RecordId;
-use faultlab::explore::mix::Mix;
-use faultlab::explore::outcome::Outcome;
-use faultlab::explore::sweep::Sweep;
-use faultlab::explore::tally::Tally;
 use faultlab::patterns;
-use faultlab::report::states::States;
-use faultlab::report::timeline::Interval;
-use faultlab::scenario::{self, AnyScenario, Class, Document, Orders, RunOptions, RunReport};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::trace::RecordId;
+use faultlab_report::states::States;
+use faultlab_report::timeline::Interval;
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, Class, Document, Orders, RunOptions, RunReport};
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::outcome::Outcome;
+use faultlab_search::explore::sweep::Sweep;
+use faultlab_search::explore::tally::Tally;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 

@@ -1,9 +1,10 @@
 //! A sweep tests the system that its file names, and a setting that explains a violation is named.
 
 use crate::common;
-use faultlab::engine::{Span, SpanRange};
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, Class, Orders, RunOptions};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions};
 use toml::Table;
 
 fn load(pattern: &str, more: &str) -> Box<dyn AnyScenario> {

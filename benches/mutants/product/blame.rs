@@ -2,7 +2,7 @@
 
 use faultlab::mutation::{self, NONE};
 use faultlab::patterns;
-use faultlab::scenario::AnyScenario;
+use faultlab_scenario::{AnyScenario};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -25,7 +25,7 @@ impl Inquiry {
     /// Makes sure that the question gets a "yes" where a setting is to blame.
     pub fn checked() -> Self {
         let (text, property) = CONTROL;
-        let scenario = faultlab::scenario::load(patterns::ALL, "control", text).expect("the control is a scenario");
+        let scenario = faultlab_scenario::load(patterns::ALL, "control", text).expect("the control is a scenario");
         mutation::activate(NONE, u64::MAX);
         assert!(blamed(&*scenario, property).is_some_and(|settings| !settings.is_empty()), "the control blames nothing");
         Self::default()

@@ -1,6 +1,6 @@
 //! Grades the installed answer to a lesson, with the checks and seeds of `faultlab lab check`.
 
-use faultlab::check::Verdict;
+use faultlab_check::{Verdict};
 use faultlab_lessons::Lesson;
 use faultlab_lessons::folder::{Files, Folder};
 use faultlab_lessons::part::YOURS;

@@ -11,13 +11,13 @@ mod blame;
 mod conversations;
 
 use blame::Inquiry;
-use faultlab::check::Verdict;
-use faultlab::explore::mix::Mix;
-use faultlab::explore::outcome::Outcome;
-use faultlab::explore::scoreboard;
+use faultlab_check::{Verdict};
+use faultlab_search::explore::mix::{Mix};
+use faultlab_search::explore::outcome::{Outcome};
+use faultlab_search::explore::{scoreboard};
 use faultlab::mutation::{self, ALL, ENDLESS};
 use faultlab::patterns;
-use faultlab::scenario::{AnyPattern, AnyScenario, Orders};
+use faultlab_scenario::{AnyPattern, AnyScenario, Orders};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;

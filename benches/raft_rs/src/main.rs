@@ -6,13 +6,13 @@
 //! and properties off. Wall time decides; the best of five runs counts. How much simulated time each took is printed as
 //! well: it shows what appends that overtake one another do to a pipeline.
 
-use faultlab::engine::Share;
-use faultlab::engine::distribution::Distribution;
-use faultlab::patterns::raft::workload::{Load, Mix};
-use faultlab::patterns::raft::{Config, Raft};
+use faultlab_core::engine::{Share};
+use faultlab_core::engine::distribution::{Distribution};
+use faultlab_consensus::raft::workload::{Load, Mix};
+use faultlab_consensus::raft::{Config, Raft};
 use faultlab::prelude::*;
-use faultlab::scenario::{Pace, Pattern};
-use faultlab::sim::{Setup, World, workload};
+use faultlab_scenario::{Pace, Pattern};
+use faultlab_core::sim::{Setup, World, workload};
 use raft::prelude::Message;
 use raft::storage::MemStorage;
 use raft::{RawNode, StateRole};
@@ -183,7 +183,7 @@ fn count(entries: &[raft::prelude::Entry]) -> u64 {
 }
 
 /// Faultlab's world for the same task.
-fn world(clients: u32) -> World<faultlab::patterns::raft::Msg> {
+fn world(clients: u32) -> World<faultlab_consensus::raft::Msg> {
     let config = Config::default();
     let mix = Mix { read: 0, write: 1, compare_and_set: 0, delete: 0 };
     let load = Load { clients, mix, pace: Pace::closed(Span::ZERO), ..Load::default() };

@@ -23,7 +23,6 @@ pub struct Packet<P> {
     pub from: NodeId,
     /// The receiver.
     pub to: NodeId,
-    /// The message.
     pub message: P,
 }
 

@@ -32,7 +32,7 @@ enum Rules<P: Protocol> {
 ///
 /// ```
 /// use faultlab::check::{Property, Lookahead};
-/// use faultlab::patterns::lock::{Lock, message::{Msg, STORAGE}};
+/// # use faultlab_consensus::lock::{Lock, message::{Msg, STORAGE}};
 /// use faultlab::testing::Test;
 ///
 /// const ANSWERS: Property = Property::always("reads-are-answered", "The storage answers each read", "Retries hide a lost answer.");

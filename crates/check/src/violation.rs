@@ -16,7 +16,6 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The world around a violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Scene {
-    /// Every node.
     pub nodes: Vec<NodeScene>,
     /// The operations that had begun and not ended.
     pub open: Vec<OpenOperation>,
@@ -25,7 +24,6 @@ pub struct Scene {
 /// A node around a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NodeScene {
-    /// Its name.
     pub name: String,
     /// Its role after the event.
     pub role: &'static str,

@@ -50,7 +50,6 @@ pub(super) struct Pace {
     pub(super) note: String,
 }
 
-/// One service.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Service {
     pub(super) name: String,

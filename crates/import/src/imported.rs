@@ -46,7 +46,6 @@ impl Imported {
         Self { scenario: write::scenario(&graph, &sizes, title), sources, graph, sizes }
     }
 
-    /// How many services there are.
     pub fn services(&self) -> usize {
         self.graph.services.len()
     }

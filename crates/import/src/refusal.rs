@@ -5,7 +5,6 @@
 #[error("{file}{}: {message}", place(*line))]
 #[non_exhaustive]
 pub struct Refusal {
-    /// The file.
     pub file: String,
     /// The line, from 1; 0 if it concerns the whole.
     pub line: usize,

@@ -142,7 +142,6 @@ impl Test {
     }
 }
 
-/// The names of so many instances.
 pub(super) fn instance_names(name: &str, instances: u32) -> impl Iterator<Item = String> {
     let numbers = 1..=instances.min(MOST_INSTANCES);
     numbers.map(move |number| if instances == 1 { name.to_owned() } else { format!("{name}-{number}") })

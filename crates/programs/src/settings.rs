@@ -180,7 +180,6 @@ impl Config {
         machines::ROLES.iter().copied().find(|role| self.roles.get(*role).is_some_and(|text| line.contains(text)))
     }
 
-    /// How many servers there are.
     pub(super) fn servers(&self) -> u32 {
         if self.is_application() { self.services.values().map(|service| service.instances).sum() } else { self.nodes }
     }

@@ -12,7 +12,6 @@ use std::sync::Arc;
 pub struct Machine {
     /// Its host name.
     pub name: String,
-    /// Its address.
     pub address: Ipv4Addr,
     /// All machines that it can reach.
     pub hosts: Vec<(String, Ipv4Addr)>,
@@ -88,7 +87,6 @@ pub enum Event {
 pub struct Packet {
     /// The socket that sent it.
     pub from: SocketAddrV4,
-    /// The socket that it is for.
     pub to: SocketAddrV4,
     /// What it says.
     pub content: Content,

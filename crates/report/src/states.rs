@@ -55,7 +55,6 @@ pub struct Change {
 pub struct Moment {
     /// The last record of the event.
     pub record: RecordId,
-    /// The node.
     pub node: NodeId,
     /// How many of [`States::changes`] belong here, in order.
     pub changes: u32,
@@ -70,7 +69,6 @@ pub struct States {
     pub complete: bool,
     /// The nodes that events changed, in order.
     pub moments: Vec<Moment>,
-    /// What changed on them.
     pub changes: Vec<Change>,
     /// The lines that there are, in order of first appearance.
     pub labels: Vec<(Slot, String)>,

@@ -9,7 +9,6 @@
 pub struct Texts {
     /// All texts, one after the other.
     blob: String,
-    /// Where each ends.
     ends: Vec<usize>,
     /// Hashes of texts with their numbers plus one, at places that follow from the hashes; zeros where there is none.
     slots: Vec<(u32, u32)>,

@@ -60,13 +60,11 @@ impl Interval {
 pub struct NodeLine<'t> {
     /// The node's name.
     pub name: &'t str,
-    /// Whether it is a client.
     pub client: bool,
     /// The roles that it had while it was up, without overlap, in order of time.
     pub roles: Vec<RoleSpan>,
     /// When it was down: from each crash to the next start.
     pub down: Vec<Interval>,
-    /// When it was paused.
     pub paused: Vec<Interval>,
     /// What was wrong with its machine, and when, by the end.
     pub impaired: Vec<ImpairedSpan>,
@@ -79,14 +77,12 @@ pub struct NodeLine<'t> {
 pub struct ImpairedSpan {
     /// What was wrong.
     pub by: Impairment,
-    /// When.
     pub during: Interval,
 }
 
 /// A stretch of time in one role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleSpan {
-    /// The role.
     pub role: &'static str,
     /// When the node had it.
     pub during: Interval,
@@ -95,9 +91,7 @@ pub struct RoleSpan {
 /// A node took another role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleChange {
-    /// The node.
     pub node: NodeId,
-    /// When.
     pub time: Time,
     /// The new role.
     pub role: &'static str,
@@ -126,7 +120,6 @@ impl FaultSpan<'_> {
 /// A property broke, or a handler panicked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ViolationMark<'t> {
-    /// When.
     pub time: Time,
     /// On which node, if it concerns one.
     pub node: Option<NodeId>,
@@ -141,7 +134,6 @@ pub struct ViolationMark<'t> {
 pub struct Operation<'t> {
     /// Its number.
     pub op: u64,
-    /// The client.
     pub client: NodeId,
     /// What was asked.
     pub text: &'t str,
@@ -161,7 +153,6 @@ impl Operation<'_> {
 /// What became of the messages of one kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MessageCount {
-    /// The kind.
     pub kind: &'static str,
     /// How many were handed to the network.
     pub sent: u64,

@@ -1,7 +1,7 @@
 //! Which addresses and dependencies are calls of a request, and what the notes say about the others.
 
 use super::{assert_at, table_of};
-use faultlab::import::{Importer, Kind};
+use faultlab_import::{Importer, Kind};
 
 /// The scenario and the notes of these services of a compose file.
 fn import(services: &str) -> (toml::Table, Vec<String>) {

@@ -1,7 +1,7 @@
 //! Compose files: what names, images, variables and addresses tell.
 
 use super::{assert_at, imported, services_of, table_of};
-use faultlab::import::{Importer, Kind};
+use faultlab_import::{Importer, Kind};
 
 /// The line of one service.
 fn line<'t>(scenario: &'t str, service: &str) -> &'t str {

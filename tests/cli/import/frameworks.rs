@@ -1,7 +1,7 @@
 //! Services that are known by their own configuration: those of go-zero and Spring.
 
 use super::{assert_at, imported, table_of};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 
 const SHOP: &str = "spring.application.name=shop\n";
 
@@ -158,7 +158,7 @@ fn a_section_of_go_zero_with_the_name_of_a_store_is_a_call() {
 #[test]
 fn an_application_uses_only_the_shared_variables_that_it_mentions() {
     let compose = "services:\n  shop-orders: {image: a, env_file: all}\n  other: {image: a, env_file: all}\n  db: {image: postgres}\n  redis: {image: redis}\n";
-    let mut importer = faultlab::import::Importer::new(None);
+    let mut importer = faultlab_import::Importer::new(None);
     importer.add("compose.yml", compose).unwrap();
     importer.add("application.properties", "spring.application.name=orders\nspring.redis.host=${CACHE_HOST}").unwrap();
     let table = importer.finish(&|_| Some("DB_HOST=db\nCACHE_HOST=redis".to_owned())).unwrap().parse().unwrap();
@@ -916,6 +916,6 @@ fn no_part_of_a_password_a_path_or_an_address_is_written() {
         assert!(!scenario.contains("hunter"), "{scenario}");
     }
     let refusal =
-        faultlab::import::Importer::new(None).add("a.json", r#"{"resourceSpans":[{"scopeSpans":["hunter"]}]}"#);
+        faultlab_import::Importer::new(None).add("a.json", r#"{"resourceSpans":[{"scopeSpans":["hunter"]}]}"#);
     assert!(!refusal.unwrap_err().message.contains("hunter"));
 }

@@ -1,7 +1,7 @@
 //! Who calls whom how often: what becomes of counts, names and circles.
 
 use super::{imported, services_of};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 
 /// A graph of dependencies, with the number of calls of each pair.
 fn graph(calls: &[(&str, &str, u64)]) -> String {

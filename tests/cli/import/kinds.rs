@@ -1,6 +1,6 @@
 //! What a file is, by what it holds.
 
-use faultlab::import::{Importer, recognised};
+use faultlab_import::{Importer, recognised};
 
 #[test]
 fn a_file_is_known_by_what_it_holds() {

@@ -375,7 +375,7 @@ fn all_ingresses_pass_through_their_controller() {
 #[test]
 fn a_store_that_a_recording_lacks_is_named() {
     let text = workload("web", "env: [{name: DB, value: 'postgres://db.example.com/shop'}]") + &workload("stock", "");
-    let mut importer = faultlab::import::Importer::new(None);
+    let mut importer = faultlab_import::Importer::new(None);
     [&text, &series(&[("default", "stock", 9)])].iter().for_each(|text| importer.add("file", text).unwrap());
     let notes = importer.import(&|_| None).unwrap().notes().concat();
     assert!(notes.contains("the recording lacks: web calls external-postgres."), "{notes}");

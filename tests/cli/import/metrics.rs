@@ -2,7 +2,7 @@
 
 use super::traces::{span, zipkin};
 use super::{assert_at, imported, table_of};
-use faultlab::import::{Imported, Importer, Refusal};
+use faultlab_import::{Imported, Importer, Refusal};
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value, json};

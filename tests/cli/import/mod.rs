@@ -16,7 +16,7 @@ mod traces;
 mod truth;
 
 use crate::support::{Place, Ran, code};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,7 @@
 //! Envoy, nginx and HAProxy. What is expected of the last two follows runs of nginx 1.22 and HAProxy 2.6.
 
 use super::{assert_at, table_of};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 
 /// Asserts that the scenario of some files has each of the texts between the `|`, and none of those that begin with `!`.
 #[track_caller]

@@ -2,7 +2,7 @@
 
 use super::traces::{Written, described, names_of_services, requests, span, zipkin};
 use super::{assert_at, imported, table_of};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 
 #[test]
 fn requests_with_one_name_are_told_apart_by_their_path_or_their_caller() {

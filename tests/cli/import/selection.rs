@@ -2,7 +2,7 @@
 
 use super::manifests::{object, shop, workload};
 use super::{assert_at, imported, table_of};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 
 #[test]
 fn a_route_gets_no_request_that_another_one_takes() {
@@ -511,7 +511,7 @@ fn keda_gives_the_fewest_pods() {
 #[test]
 fn the_manifest_for_production_counts() {
     for production in ["prod/web.yaml", "web.yaml"] {
-        let mut importer = faultlab::import::Importer::new(None);
+        let mut importer = faultlab_import::Importer::new(None);
         importer.add(production, &workload("web", "").replace("replicas: 2", "replicas: 8")).unwrap();
         importer.add("staging/web.yaml", &workload("web", "")).unwrap();
         let autoscaler = object("HorizontalPodAutoscaler", "it", "scaleTargetRef: {name: web}, maxReplicas: 2");
@@ -556,7 +556,7 @@ fn secrets_that_may_hold_addresses_are_read_or_named() {
 
 #[test]
 fn the_timeout_of_a_program_in_a_mesh_is_a_guess() {
-    let mut importer = faultlab::import::Importer::new(None);
+    let mut importer = faultlab_import::Importer::new(None);
     let rule = object("DestinationRule", "it", "host: orders");
     importer.add("file", &(workload("web", "args: ['http://orders']") + &workload("orders", "") + &rule)).unwrap();
     let guesses = importer.import(&|_| None).unwrap().guesses();

@@ -1,7 +1,7 @@
 //! Small traces, written in all notations.
 
 use super::{assert_at, imported, services_of, table_of};
-use faultlab::import::Importer;
+use faultlab_import::Importer;
 use std::fmt::Write as _;
 
 /// A span in microseconds. The identifier 0 is none.

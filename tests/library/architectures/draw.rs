@@ -1,6 +1,6 @@
 //! Whole architectures, drawn at random, with what arithmetic says about each.
 
-use faultlab::engine::random::{Domain, Stream};
+use faultlab_core::engine::random::{Domain, Stream};
 use std::fmt::Write as _;
 
 /// A system whose services call only later ones. Clients ask the first.

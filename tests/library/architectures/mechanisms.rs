@@ -1,7 +1,7 @@
 //! Single mechanisms of platforms and networks, against arithmetic.
 
-use faultlab::engine::Span;
-use faultlab::sim::Stats;
+use faultlab_core::engine::Span;
+use faultlab_core::sim::Stats;
 
 /// Ten seconds of requests at even intervals, with these settings.
 fn run(rate: u32, settings: &str) -> Stats {

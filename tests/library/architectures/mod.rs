@@ -7,13 +7,13 @@ mod draw;
 mod mechanisms;
 
 use draw::{Architecture, Pace, name};
-use faultlab::engine::{Share, Span};
 use faultlab::ops::impact::{Fault, Ranking, Row, Scope};
 use faultlab::ops::{self, Control, Limits, Loaded, Source};
 use faultlab::patterns;
-use faultlab::report::graph::Effect;
-use faultlab::scenario::{RunOptions, RunReport};
-use faultlab::sim::End;
+use faultlab_core::engine::{Share, Span};
+use faultlab_core::sim::End;
+use faultlab_report::graph::Effect;
+use faultlab_scenario::{RunOptions, RunReport};
 
 /// Rare kinds of systems: few requests with a late one among them, a slow service behind a long queue, two at their limit, two
 /// with a rollout while a service is slow, two whose numbers suggest a wrong bottleneck, retries of an optional call, a cure

@@ -3,8 +3,8 @@
 //! In the texts below, `ONE` and `OTHER` stand for nodes, `ROLE` for a role, and `KIND` for a kind of message.
 
 use super::file::{File, value};
-use faultlab::engine::Span;
-use faultlab::engine::random::Stream;
+use faultlab_core::engine::Span;
+use faultlab_core::engine::random::Stream;
 use toml::Table;
 
 /// Every kind of fault that a simulated pattern can have, with each of its settings.

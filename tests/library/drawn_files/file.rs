@@ -2,10 +2,10 @@
 
 use super::faults::has_lasting_fault;
 use super::schema::Schema;
-use faultlab::engine::Span;
-use faultlab::engine::random::{Domain, Stream};
-use faultlab::engine::trace::RecordKind;
-use faultlab::scenario::{AnyPattern, RunOptions};
+use faultlab_core::engine::Span;
+use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_core::engine::trace::RecordKind;
+use faultlab_scenario::{AnyPattern, RunOptions};
 use toml::{Table, Value};
 
 /// How many events a run may handle. A file that needs more is judged up to there.

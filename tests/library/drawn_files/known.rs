@@ -1,9 +1,10 @@
 //! One small file for each kind of false alarm, and for the two bugs that hid among them.
 
-use faultlab::check::Verdict;
-use faultlab::explore::outcome::Outcome;
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, Class, Orders};
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, Class, Orders};
+use faultlab_search::explore::outcome::Outcome;
 
 fn load(pattern: &str, duration: &str, rest: &str) -> Box<dyn AnyScenario> {
     let text = format!("title = 'A known case'\npattern = '{pattern}'\nduration = '{duration}'\n{rest}");

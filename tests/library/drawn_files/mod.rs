@@ -38,7 +38,7 @@ fn sweeps_of_drawn_files_raise_no_alarm() {
 
 #[test]
 fn a_drawn_file_repeats_exactly() {
-    assert_eq!(file::draw(&patterns::lock::Lock, 7), file::draw(&patterns::lock::Lock, 7));
+    assert_eq!(file::draw(&faultlab_consensus::lock::Lock, 7), file::draw(&faultlab_consensus::lock::Lock, 7));
 }
 
 /// The bench prints the same list.

@@ -1,10 +1,10 @@
 //! Sweeps of drawn files, and what they find.
 
 use super::file;
-use faultlab::check::Verdict;
-use faultlab::explore::mix::Mix;
-use faultlab::explore::outcome::Outcome;
-use faultlab::scenario::{AnyPattern, Class, Orders};
+use faultlab_check::Verdict;
+use faultlab_scenario::{AnyPattern, Class, Orders};
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::outcome::Outcome;
 use std::fmt;
 use std::ops::Range;
 

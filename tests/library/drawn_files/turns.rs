@@ -4,7 +4,7 @@
 
 use super::file::File;
 use super::schema::{ENTRY, NAME, Schema, Setting, is_required, properties};
-use faultlab::engine::random::Stream;
+use faultlab_core::engine::random::Stream;
 use toml::{Table, Value};
 
 /// So many files in a row have all settings of their pattern.

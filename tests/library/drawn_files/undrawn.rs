@@ -2,7 +2,7 @@
 
 use super::file;
 use super::schema::Schema;
-use faultlab::scenario::AnyPattern;
+use faultlab_scenario::AnyPattern;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use toml::Table;

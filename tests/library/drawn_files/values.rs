@@ -5,8 +5,8 @@
 
 use super::file::value;
 use super::schema::{Schema, choices, is_required, properties};
-use faultlab::engine::random::Stream;
-use faultlab::engine::{Span, SpanRange};
+use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{Span, SpanRange};
 use serde_json::Value as Json;
 use toml::{Table, Value};
 

@@ -6,8 +6,9 @@ mod stories;
 
 use crate::{beginnings, common, drawn_files};
 use faultlab::patterns;
-use faultlab::scenario::drawing::{Cell, Ink, Narration, Weight};
-use faultlab::scenario::{self, RunOptions, RunReport};
+use faultlab_scenario as scenario;
+use faultlab_scenario::drawing::{Cell, Ink, Narration, Weight};
+use faultlab_scenario::{RunOptions, RunReport};
 
 /// A scenario, one of its sentences, and a cell that it marks as wrong.
 const FAILURES: &[(&str, &str, Option<&str>)] = &[

@@ -1,9 +1,10 @@
 //! The captions of a story find their moments in a run, or the story says why they do not.
 
 use crate::common;
-use faultlab::check::Verdict;
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, RunOptions, RunReport, Story};
+use faultlab_check::Verdict;
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport, Story};
 use serde_json::Value;
 
 const LOCK: &str = include_str!("../../../scenarios/lock/stories/two_holders.toml");

@@ -2,7 +2,7 @@
 
 use super::load;
 use crate::common::walk;
-use faultlab::scenario::{AnyScenario, RunOptions, Status};
+use faultlab_scenario::{AnyScenario, RunOptions, Status};
 use serde::Deserialize;
 use std::path::Path;
 

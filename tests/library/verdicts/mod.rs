@@ -4,12 +4,13 @@ mod cases;
 mod numbers;
 
 use crate::common;
-use faultlab::explore::mix::Mix;
-use faultlab::explore::outcome::Outcome;
-use faultlab::explore::scoreboard;
-use faultlab::explore::tally::Tally;
 use faultlab::patterns;
-use faultlab::scenario::{self, AnyScenario, Class, Orders, RunOptions};
+use faultlab_scenario as scenario;
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions};
+use faultlab_search::explore::mix::Mix;
+use faultlab_search::explore::outcome::Outcome;
+use faultlab_search::explore::scoreboard;
+use faultlab_search::explore::tally::Tally;
 
 fn load(pattern: &str, duration: &str, more: &str) -> Box<dyn AnyScenario> {
     let text = format!("title = 'T'\npattern = '{pattern}'\nduration = '{duration}'\n{more}");

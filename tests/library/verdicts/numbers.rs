@@ -1,11 +1,11 @@
 //! Numbers and verdicts take into account what hangs and what is stopped.
 
 use super::load;
-use faultlab::check::Verdict;
-use faultlab::engine::Span;
-use faultlab::explore::outcome::Outcome;
-use faultlab::explore::tally::Tally;
-use faultlab::scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
+use faultlab_check::Verdict;
+use faultlab_core::engine::Span;
+use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport, Status};
+use faultlab_search::explore::outcome::Outcome;
+use faultlab_search::explore::tally::Tally;
 
 fn run(pattern: &str, duration: &str, more: &str) -> RunReport {
     load(pattern, duration, more).run(&RunOptions::default())

@@ -14,9 +14,7 @@ pub struct Condition {
     pub fast: bool,
     /// How long the work of a second takes.
     pub second: Span,
-    /// Whether its disk is full.
     pub is_disk_full: bool,
-    /// Whether its syncs fail.
     pub syncs_fail: bool,
     /// Whether its syncs report success and make nothing durable.
     pub syncs_lie: bool,

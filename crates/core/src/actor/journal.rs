@@ -8,7 +8,6 @@
 /// Entries in the order of their writing. Only the latest are there, but all are counted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Journal<T> {
-    /// How many have gone.
     gone: usize,
     entries: Vec<T>,
 }

@@ -22,7 +22,6 @@ pub struct StateLines {
 /// A line, and what changed in it.
 #[derive(Clone, Debug)]
 pub struct Told {
-    /// The line.
     pub line: Line,
     /// What is new about it since the last time.
     pub news: News,
@@ -32,9 +31,7 @@ pub struct Told {
 /// What is new about the line at one position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum News {
-    /// Nothing.
     Nothing,
-    /// Its value.
     Value,
     /// All of it: another line stood here, or none.
     Line,
@@ -103,7 +100,6 @@ impl StateLines {
         self.added != self.before || self.lines.iter().any(|entry| entry.news != News::Nothing)
     }
 
-    /// The lines.
     pub fn lines(&self) -> &[Told] {
         &self.lines
     }

@@ -147,10 +147,7 @@ pub enum RecordKind {
     /// The node goes on.
     Resume,
     /// Something is wrong with the node's machine from now on.
-    Impaired {
-        /// What.
-        by: Impairment,
-    },
+    Impaired { by: Impairment },
     /// It is well again.
     Mended {
         /// What had been wrong.
@@ -185,16 +182,13 @@ pub enum RecordKind {
 /// What the network does with a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delivery {
-    /// It arrives.
     Arrives {
-        /// When.
         at: Time,
     },
     /// It arrives twice.
     Duplicated {
         /// When first.
         at: Time,
-        /// When again.
         again: Time,
     },
     /// It is lost by chance.
@@ -218,7 +212,6 @@ pub enum Delivery {
     },
     /// It is changed on the way, and arrives.
     Altered {
-        /// When.
         at: Time,
         /// The random bits from which the change follows.
         by: u64,
@@ -254,7 +247,6 @@ pub enum Impairment {
 }
 
 impl Impairment {
-    /// All of them.
     pub const ALL: &'static [Self] = &[
         Self::Slow,
         Self::DiskStalled,
@@ -318,7 +310,6 @@ pub struct Header {
     pub title: String,
     /// The pattern's name.
     pub pattern: String,
-    /// The seed.
     pub seed: u64,
     /// How long the run lasts.
     pub duration: Span,

@@ -50,7 +50,6 @@ impl FaultFree {
         self.lasting += 1;
     }
 
-    /// It ends.
     pub(super) fn end(&mut self, now: Time) {
         self.disturb(now);
         self.lasting -= 1;

@@ -23,7 +23,6 @@ pub enum NodeEvent {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Moment {
-    /// What a node does.
     pub deed: NodeEvent,
     /// Only with messages of this kind.
     pub kind: Option<String>,

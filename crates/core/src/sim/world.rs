@@ -94,7 +94,6 @@ pub enum End {
 /// The second phase of a run: a core is healed and must converge, everything else stays as it is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settled {
-    /// Since when.
     pub since: Time,
     /// The servers that must converge, ascending.
     pub core: Vec<NodeId>,
@@ -103,7 +102,6 @@ pub struct Settled {
 /// A handler's panic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Panic {
-    /// The node.
     pub node: NodeId,
     /// The panic's message.
     pub text: String,

@@ -43,7 +43,6 @@ type Judge = fn(&History, &Request) -> Result<Judgement, BadHistory>;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Subject {
-    /// Its name.
     pub name: &'static str,
     /// What else it is called: the names of Jepsen's checkers and of Maelstrom's workloads.
     pub aliases: &'static [&'static str],
@@ -117,7 +116,6 @@ fn workload(
     judge(history)
 }
 
-/// Every model.
 pub const MODELS: &[Subject] = &[
     sequential::<Register>("read, write", "{:f :write, :value 1}"),
     sequential::<CasRegister>("read, write, cas [expected new]", "{:f :cas, :value [1 2]}"),

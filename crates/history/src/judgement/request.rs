@@ -27,8 +27,8 @@ impl Keys {
 /// How to judge a history. Begin with the default and set what differs:
 ///
 /// ```
-/// use faultlab::check::history::Datum;
-/// use faultlab::check::judgement::{Consistency, Request};
+/// use faultlab_history::history::Datum;
+/// use faultlab_history::judgement::{Consistency, Request};
 ///
 /// let request = Request::default().consistency(Consistency::Sequential).initial(Datum::Int(0));
 /// assert_eq!(request.initial, Some(Datum::Int(0)));

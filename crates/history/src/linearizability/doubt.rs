@@ -6,7 +6,6 @@ use crate::history::{Datum, History};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Doubt {
-    /// How many keys there are.
     pub keys: usize,
     /// How many of them are not known to have a legal order.
     pub undecided: usize,

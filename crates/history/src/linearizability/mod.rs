@@ -38,10 +38,7 @@ use search::Budget;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Linearizability {
     /// It is: every key has a legal order.
-    Holds {
-        /// How many keys there are.
-        keys: usize,
-    },
+    Holds { keys: usize },
     /// It is not.
     Broken(Box<Violation>),
     /// A limit was reached before this was decided.

@@ -16,7 +16,6 @@ use faultlab_history::models::{Asked, Model};
 pub(crate) struct Sample {
     /// How many clients ask at a time.
     pub(crate) clients: u32,
-    /// How many operations there are.
     pub(crate) operations: u32,
     /// How many of a hundred have an unknown outcome.
     pub(crate) unknown: u32,

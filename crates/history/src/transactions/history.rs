@@ -144,7 +144,6 @@ pub struct Moment {
     pub time: Option<u64>,
 }
 
-/// One transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
     /// The client, which runs one transaction at a time.

@@ -27,7 +27,6 @@ pub struct Report {
     pub workload: Workload,
     /// How many transactions committed.
     pub committed: usize,
-    /// How many aborted.
     pub aborted: usize,
     /// How many have an unknown outcome.
     pub unknown: usize,
@@ -44,7 +43,6 @@ pub struct Report {
 /// One kind of anomaly in a history.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct AnomalyReport {
-    /// Which.
     pub anomaly: Anomaly,
     /// What it is, in a sentence.
     pub meaning: &'static str,

@@ -13,7 +13,6 @@ use faultlab_core::engine::trace::Outcome;
 /// The name of this judge.
 pub const NAME: &str = "long-fork";
 
-/// What a transaction does.
 enum Transaction<'a> {
     Writes(&'a Datum),
     /// The keys that it found written, and those that it did not.

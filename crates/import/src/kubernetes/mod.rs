@@ -61,7 +61,6 @@ pub(super) struct Manifests {
     places: OrderedMap<[String; 3], usize>,
 }
 
-/// One object.
 #[derive(Debug)]
 struct Object {
     file: String,

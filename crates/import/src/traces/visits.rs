@@ -44,7 +44,6 @@ pub(super) struct Visit {
 /// Where a request came from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Caller {
-    /// From outside.
     Outside,
     /// From a span that is not in the file.
     Missing,

@@ -41,7 +41,6 @@ pub struct Request {
     until: LocalTime,
 }
 
-/// An activator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Activator {
     plan: Fixed<Plan>,

@@ -9,7 +9,6 @@ use faultlab_core::engine::{LocalTime, NodeId};
 /// What clients ask: a route, and the endpoint at its end.
 pub type Targets = Vec<(u32, u32)>;
 
-/// A client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     targets: Fixed<Targets>,

@@ -90,14 +90,12 @@ pub struct SpanContext {
     pub part_of: Option<Served>,
     /// The number of the call at its caller. All attempts have it.
     pub call: u32,
-    /// Which attempt it is.
     pub attempt: Nth,
 }
 
 /// Which attempt of a call a request is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Nth {
-    /// The first.
     First,
     /// One after a failure.
     Retry,

@@ -16,30 +16,21 @@ use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 pub enum NodeEvent {
     /// It began a call.
     Called {
-        /// On which route.
         route: u32,
         /// The call; none if a limit refused it.
         call: Option<SlabKey>,
     },
     /// It decided on another attempt.
     Repeats {
-        /// On which route.
         route: u32,
-        /// For which call.
         call: SlabKey,
         /// Whether it is a hedge, and not a retry.
         hedge: bool,
     },
     /// It did not make an attempt that was due.
-    Withheld {
-        /// For which call.
-        call: SlabKey,
-        /// Why.
-        status: Status,
-    },
+    Withheld { call: SlabKey, status: Status },
     /// A call ended.
     Closed {
-        /// Which.
         call: SlabKey,
         /// How; none if it was abandoned.
         status: Option<Status>,
@@ -48,12 +39,10 @@ pub enum NodeEvent {
     Worked {
         /// The request.
         job: SlabKey,
-        /// What it asks for.
         asked: Asked,
     },
     /// It drew whether a request makes a call that only a share of the requests makes.
     Drew {
-        /// That share.
         share: Share,
         /// Whether this request makes it.
         calls: bool,
@@ -67,27 +56,19 @@ pub enum NodeEvent {
     },
     /// A request ended that a worker had taken.
     Left {
-        /// Which.
         job: SlabKey,
-        /// How.
         status: Status,
         /// How long it was here.
         took: Span,
     },
     /// It did not let a request in.
-    Rejected {
-        /// Whose.
-        from: NodeId,
-    },
+    Rejected { from: NodeId },
     /// It asked an instance.
     Asked {
-        /// For which call.
         call: SlabKey,
         /// About which key.
         key: u32,
-        /// On which route.
         route: u32,
-        /// Which instance.
         instance: u32,
         /// The number of the attempt, unique for this node.
         attempt: Attempt,
@@ -109,32 +90,22 @@ pub enum NodeEvent {
     },
     /// An attempt ended.
     Ended {
-        /// On which route.
         route: u32,
         /// Which instance had been asked.
         instance: u32,
         /// Its number.
         attempt: Attempt,
-        /// How.
         status: Status,
     },
     /// It let a request in.
-    Accepted {
-        /// Whose.
-        from: NodeId,
-    },
+    Accepted { from: NodeId },
     /// It let the other instances follow a canary.
     Promoted {
         /// How many requests the canary had answered.
         requests: u64,
     },
     /// It did what a runbook asked for.
-    Acted {
-        /// What.
-        action: Action,
-        /// On how many instances.
-        instances: u32,
-    },
+    Acted { action: Action, instances: u32 },
     /// It looked at the load of its instances.
     Looked {
         /// How many told how busy they are.
@@ -153,16 +124,13 @@ pub enum NodeEvent {
     Checked {
         /// How many requests there were.
         requests: u64,
-        /// How many of them failed.
         failed: u64,
     },
     /// It answered a request.
     Replied {
-        /// Whose.
         to: NodeId,
         /// The number that the caller gave it.
         attempt: Attempt,
-        /// How.
         status: Status,
     },
 }

@@ -18,14 +18,14 @@
 //!
 //! The policies themselves are in [`policy`](faultlab_policy).
 
-pub mod activator;
-pub mod bugs;
+mod activator;
+mod bugs;
 pub mod calls;
-pub mod client;
+mod client;
 pub mod config;
 pub mod context;
-pub mod controller;
-pub mod events;
+mod controller;
+mod events;
 pub mod testing;
 /// What is settled before a run and never changes.
 pub mod fixed {
@@ -33,16 +33,16 @@ pub mod fixed {
 }
 mod gauges;
 pub mod healing;
-pub mod instance;
+mod instance;
 mod limiter;
 pub mod mesh;
 pub mod message;
 mod observer;
-pub mod properties;
+mod properties;
 mod show;
 pub mod slab;
 mod studies;
-pub mod topology;
+mod topology;
 mod tradeoffs;
 mod visits;
 

@@ -136,7 +136,6 @@ pub enum Msg {
     Request {
         /// Its number.
         attempt: Attempt,
-        /// What it asks for.
         asked: Asked,
         /// How long its caller still waits.
         left: Span,
@@ -177,10 +176,7 @@ pub enum Msg {
         drain: Span,
     },
     /// An instance serves this version now.
-    Ready {
-        /// The version.
-        version: u32,
-    },
+    Ready { version: u32 },
     /// An instance has stopped.
     Gone,
     /// A controller asks what an instance has done since the last question.
@@ -199,7 +195,6 @@ pub enum Msg {
         /// The number of the question.
         number: u64,
     },
-    /// It does.
     Alive {
         /// The number of the question.
         number: u64,
@@ -219,20 +214,15 @@ pub enum Msg {
     Joined,
     /// A controller tells callers which share of the requests a new version gets.
     Split {
-        /// The service.
         service: u32,
         /// The instances of the new version; none if there is nothing to share.
         new: Arc<[u32]>,
-        /// The share.
         share: Share,
         /// Whether each user stays with a version.
         sticky: bool,
     },
     /// The new version has stored what belongs to a key in a form that the old one cannot read.
-    Converted {
-        /// The key.
-        key: u32,
-    },
+    Converted { key: u32 },
     /// A caller stops, and closes its connections. It is also what a probe gets from an instance that does not listen.
     Disconnect,
 }
@@ -261,7 +251,6 @@ pub struct Version {
     pub errors: Option<Share>,
 }
 
-/// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// The work on the request in this place is done.
@@ -323,9 +312,7 @@ pub enum Installed {
     /// What the scenario says: the machine has not started yet.
     #[default]
     AsGiven,
-    /// Nothing.
     Nothing,
-    /// This version.
     Version(Version),
     /// On a controller: what it has decided.
     Spec {

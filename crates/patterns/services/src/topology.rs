@@ -197,7 +197,6 @@ impl<'c> Topology<'c> {
         (0..self.names.len() as u32).flat_map(of).collect()
     }
 
-    /// The cluster.
     pub fn cluster(&self) -> Cluster<Msg> {
         let mut cluster = Cluster::new();
         cluster.keep_last_exchange();

@@ -35,13 +35,11 @@ pub struct Failure {
     /// The property as a sentence.
     #[serde(skip)]
     pub claim: &'static str,
-    /// What was seen.
     #[serde(skip)]
     pub seen: String,
     /// How to read what the pattern abbreviates; empty if nothing.
     #[serde(skip)]
     pub notation: &'static str,
-    /// When.
     #[serde(skip)]
     pub when: Time,
     /// The event after which it was seen; `None` if it was seen when the run was over, or if the trace was cut before.

@@ -154,7 +154,6 @@ fn ending(delivery: Delivery) -> Option<&'static str> {
 pub(super) struct Past<'a> {
     /// What is told, in order, with how many moments each stands for.
     pub(super) told: Vec<(Moment<'a>, usize)>,
-    /// The event.
     pub(super) event: Option<RecordId>,
     /// What it contradicts.
     pub(super) against: Option<RecordId>,

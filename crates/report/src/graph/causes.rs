@@ -44,7 +44,6 @@ pub struct Cause {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Phase {
-    /// Which.
     pub health: Health,
     /// From its first slice to its last.
     pub slices: Range<usize>,

@@ -151,7 +151,6 @@ pub struct Call {
     pub from: usize,
     /// The service that it calls.
     pub to: usize,
-    /// The numbers of each slice.
     pub slices: Vec<CallNumbers>,
 }
 
@@ -193,7 +192,6 @@ impl CallGraph {
         self.services().iter().find(|service| service.name == name)
     }
 
-    /// How many slices there are.
     pub fn slices(&self) -> usize {
         self.users().slices.len()
     }

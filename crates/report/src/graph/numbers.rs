@@ -221,7 +221,6 @@ pub struct CallNumbers {
     pub failed_calls: u64,
     /// Requests that were sent.
     pub requests: u64,
-    /// Requests that failed.
     pub failed_requests: u64,
     /// Requests that were retries.
     pub retries: u64,

@@ -281,7 +281,6 @@ impl From<HeaderLine> for Header {
     }
 }
 
-/// From names to what they name.
 struct Names {
     nodes: OrderedMap<String, NodeId>,
     /// Kinds, roles and counters are names in the source of some pattern, a few dozen of them. Each is kept once for as long as

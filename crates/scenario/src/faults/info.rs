@@ -25,10 +25,8 @@ pub struct FaultInfo {
     pub beside: Vec<FaultSetting>,
 }
 
-/// A setting of a fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct FaultSetting {
-    /// Its name.
     pub name: String,
     /// What is written there, with its unit and its range.
     pub written: String,

@@ -7,10 +7,7 @@ use faultlab_core::engine::Span;
 /// What happens when in a scenario, as values.
 #[derive(Clone, Debug)]
 pub struct Timetable {
-    /// `duration`.
     pub duration: Span,
-    /// Each `[[fault]]`.
     pub faults: Vec<FaultTable>,
-    /// Each `[[operation]]`.
     pub operations: Vec<OperationTable>,
 }

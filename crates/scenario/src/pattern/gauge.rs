@@ -153,9 +153,7 @@ pub struct GaugeReport {
     pub node: String,
     /// Its first value.
     pub first: u64,
-    /// Its last.
     pub last: u64,
-    /// The least of all.
     pub least: u64,
     /// The greatest.
     pub most: u64,

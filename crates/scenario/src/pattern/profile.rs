@@ -11,7 +11,7 @@ use std::fmt::Display;
 /// The description of a profile, as `faultlab explain PRODUCT` prints it.
 ///
 /// ```
-/// use faultlab::scenario::ProfileInfo;
+/// use faultlab_scenario::ProfileInfo;
 ///
 /// #[derive(serde::Serialize)]
 /// struct Config {

@@ -70,7 +70,6 @@ pub struct NoSettings {}
 /// A setting as a table shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingInfo {
-    /// Its name.
     pub name: String,
     /// Its default as written in a file; empty if there is none.
     pub default: String,
@@ -84,7 +83,6 @@ pub struct SettingInfo {
 pub struct SettingTable {
     /// Where it stands: `config.services.NAME`, where the file chooses the name.
     pub path: String,
-    /// Its settings.
     pub settings: Vec<SettingInfo>,
     /// The table whose settings it has as well.
     pub also: Option<String>,

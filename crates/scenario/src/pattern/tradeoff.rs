@@ -46,7 +46,6 @@ pub enum Hazard {
     WrongClocks,
     /// A fault lasts until the end of the run.
     LastingFault,
-    /// The run is longer than this.
     RunLongerThan(Span),
     /// The same, and it has faults, losses, or settings of its own for the network, the machines or the load.
     TroubledRunLongerThan(Span),

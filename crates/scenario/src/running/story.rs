@@ -31,7 +31,6 @@ pub struct Misfit {
     /// Its list in `[story]`: `step` or `cured`.
     #[serde(skip)]
     pub list: &'static str,
-    /// Its index there.
     pub index: usize,
     /// What is wrong.
     #[serde(skip)]

@@ -17,15 +17,12 @@ use std::collections::BTreeMap;
 /// A run in numbers. Lengths of time are nanoseconds.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Summary {
-    /// The version of this format.
     pub format_version: u32,
     /// The version of Faultlab.
     pub version: &'static str,
     /// The scenario's title.
     pub title: String,
-    /// The pattern.
     pub pattern: &'static str,
-    /// The seed.
     pub seed: u64,
     /// `pass`, `fail` or `unknown`.
     pub verdict: &'static str,
@@ -39,11 +36,9 @@ pub struct Summary {
     pub ended_ns: u64,
     /// Events handled.
     pub events: u64,
-    /// Every property.
     pub properties: Vec<PropertySummary>,
     /// Every bound of the scenario.
     pub expectations: Vec<ExpectationSummary>,
-    /// Operations.
     pub operations: OperationSummary,
     /// What machines could not take, or lost.
     pub machines: MachineSummary,

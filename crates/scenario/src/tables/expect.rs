@@ -65,11 +65,9 @@ pub struct Bound {
 /// The number of a bound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// A count.
     Count(u64),
     /// A length of time.
     Time(Span),
-    /// A share.
     Share(Share),
 }
 

@@ -20,7 +20,6 @@ pub struct Measure {
 }
 
 impl Measure {
-    /// A count.
     pub const fn count(name: &'static str, about: &'static str, read: fn(&Stats) -> Option<u64>) -> Self {
         Self { name, about, unit: Unit::Count, read }
     }

@@ -35,7 +35,6 @@ const CODE: &str = "the code differs: the same plans run differently now";
 /// The first line of a journal: which sweep it is the journal of.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Header {
-    /// The version of the format.
     pub format_version: u32,
     /// The version of Faultlab: another one may draw other plans.
     pub version: String,
@@ -45,7 +44,6 @@ pub struct Header {
     pub probe: String,
     /// The scenario's file, as it was named; another name is no other sweep.
     pub file: String,
-    /// The pattern.
     pub pattern: String,
     /// The scenario's title.
     pub title: String,

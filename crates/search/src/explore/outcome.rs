@@ -79,9 +79,7 @@ pub struct Outcome {
 pub struct Broken {
     /// Its name.
     pub property: String,
-    /// When.
     pub at_ns: u64,
-    /// What was seen.
     pub seen: String,
 }
 

@@ -56,11 +56,9 @@ pub struct Measured {
 /// A seed under which Faultlab itself broke.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct OurFault {
-    /// The seed.
     pub seed: u64,
     /// The class of its plan.
     pub class: Class,
-    /// What was said.
     pub said: String,
 }
 
@@ -336,17 +334,14 @@ fn entry<'a, V: Default>(table: &'a mut BTreeMap<String, V>, name: &str) -> &'a 
 /// A sweep in numbers: what `summary.json` holds.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Summary {
-    /// The version of this format.
     pub format_version: u32,
     /// The version of Faultlab.
     pub version: String,
-    /// The pattern.
     pub pattern: String,
     /// The scenario's title.
     pub title: String,
     /// The digest of the scenario's file.
     pub file_digest: String,
-    /// The mix.
     pub mix: String,
     /// The orders of messages.
     pub order: String,
@@ -359,7 +354,6 @@ pub struct Summary {
     pub verdicts: Verdicts,
     /// `pass`, `fail` or `unknown`.
     pub verdict: Verdict,
-    /// By class.
     pub classes: BTreeMap<Class, Verdicts>,
     /// The properties that broke, or that could not be decided.
     pub properties: BTreeMap<String, PropertySummary>,
@@ -407,11 +401,9 @@ pub struct DistributionSummary {
 /// What a sweep is a sweep of.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subject {
-    /// The pattern.
     pub pattern: String,
     /// The scenario's title.
     pub title: String,
-    /// The digest of its file.
     pub file_digest: String,
     /// The mix, as it is written in `--mix`.
     pub mix: String,

@@ -17,7 +17,7 @@
 //! One test plays all conversations of a folder and compares the answers with the recorded ones:
 //!
 //! ```
-//! use faultlab::patterns::lock::Lock;
+//! use faultlab::against::lock::Lock;
 //! use faultlab::testing::conversations::Conversations;
 //!
 //! // In a test: #[test] fn nodes_answer_as_recorded() {

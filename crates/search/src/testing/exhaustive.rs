@@ -24,7 +24,7 @@ impl Test {
     /// The same test in every order of events, as `faultlab check` tries them. Seeds and mixes play no part in it.
     ///
     /// ```
-    /// use faultlab::patterns::lock::Lock;
+    /// use faultlab::against::lock::Lock;
     /// use faultlab::testing::Test;
     ///
     /// Test::of(&Lock).scenario("check = { timers = 2, crashes = 1 }").exhaustive().check();

@@ -198,7 +198,7 @@ impl Test {
     /// Adds a property beside those of the pattern. `monitor` makes one for each run:
     ///
     /// ```
-    /// use faultlab::patterns::raft::{Msg, Raft};
+    /// use faultlab::against::raft::{Msg, Raft};
     /// use faultlab::sim::World;
     /// use faultlab::testing::{Test, always};
     ///
@@ -222,7 +222,7 @@ impl Test {
     /// Lets a function drive the world of each run: it waits until it sees something, and then crashes a node, holds messages or asks a client.
     ///
     /// ```
-    /// use faultlab::patterns::raft::{Msg, Raft};
+    /// use faultlab::against::raft::{Msg, Raft};
     /// use faultlab::prelude::*;
     /// use faultlab::sim::World;
     /// use faultlab::testing::Test;

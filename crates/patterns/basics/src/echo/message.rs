@@ -95,7 +95,6 @@ pub struct Memory {
 pub enum Write {
     /// The server executed a request. The effect and the memory of it are written together, so that no crash can come between.
     Executed {
-        /// The client.
         client: NodeId,
         /// The request's number.
         id: RequestId,

@@ -2,11 +2,11 @@
 //!
 //! Reading order: [`message`], [`server`] (what it remembers), [`client`] (what it sends again), [`properties`].
 
-pub mod client;
-pub mod message;
+mod client;
+mod message;
 mod narrator;
-pub mod properties;
-pub mod server;
+mod properties;
+mod server;
 pub mod testing;
 mod tradeoffs;
 

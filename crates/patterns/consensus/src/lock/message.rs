@@ -22,7 +22,6 @@ pub enum Msg {
     Value(Token, u64),
     /// To the storage: this is the number from now on.
     Write(Token, u64),
-    /// It was written.
     Written(Token),
     /// The storage has seen a larger token.
     Rejected(Token),
@@ -77,7 +76,6 @@ pub struct Disk {
     pub writer: Token,
 }
 
-/// A change of it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
     /// A new grant.
@@ -128,5 +126,4 @@ impl Protocol for Msg {
 
 /// The lock service, which is the first node, and the storage, which is the second.
 pub const LOCK: NodeId = NodeId(0);
-/// The storage.
 pub const STORAGE: NodeId = NodeId(1);

@@ -2,12 +2,12 @@
 //!
 //! Reading order: [`message`], [`server`] (the lock service and the storage), [`client`], [`properties`].
 
-pub mod client;
+mod client;
 mod lookahead;
 pub mod message;
 mod narrator;
-pub mod properties;
-pub mod server;
+mod properties;
+mod server;
 mod study;
 pub mod testing;
 mod tradeoffs;

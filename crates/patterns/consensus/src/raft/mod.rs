@@ -13,8 +13,8 @@
 //! Start with [`core`](mod@core): it maps each file to a section of the paper. [`Bug`] lists the bugs that can be planted. Each is a single
 //! `if` at the rule that it breaks. [`stage`] runs scripted conversations between the servers.
 
-pub mod core;
-pub mod counters;
+mod core;
+mod counters;
 mod narrator;
 pub mod properties;
 mod scenario;

@@ -28,7 +28,6 @@ pub struct Position {
 
 /// What a primary replicates.
 pub trait Contents: Data + Default + Sync {
-    /// What changes it.
     type Change: Data + Sync + From<Op>;
 
     /// Makes a change.

@@ -37,7 +37,6 @@ pub struct Dataset {
     pub(super) imported: BatchId,
 }
 
-/// A change of it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
     Write(Op),

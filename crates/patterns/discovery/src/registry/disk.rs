@@ -20,7 +20,6 @@ pub struct Disk {
 /// What a zone keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Zone {
-    /// By version.
     pub plans: BTreeMap<Version, Plan>,
     /// The plan that each record follows.
     pub records: BTreeMap<u32, Version>,

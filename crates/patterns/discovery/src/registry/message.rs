@@ -27,7 +27,6 @@ pub enum Msg {
         serial: u64,
         /// Whom it is about.
         occupant: Occupant,
-        /// Of which service.
         service: Service,
         /// What is asked for.
         wish: Request,
@@ -43,14 +42,12 @@ pub enum Msg {
     List {
         /// The number of the question; the answer repeats it.
         query: u32,
-        /// The service.
         service: Service,
     },
     /// From a client: answer when this service's list changes, or when the time is up.
     Await {
         /// The number of the question.
         query: u32,
-        /// The service.
         service: Service,
         /// What the client has.
         since: Mark,
@@ -65,7 +62,6 @@ pub enum Msg {
         query: u32,
         /// As of when.
         mark: Mark,
-        /// The list.
         list: Listed,
         /// How long the registry had kept the question when it looked.
         held: Span,
@@ -86,9 +82,7 @@ pub enum Msg {
     Watch {
         /// The number of the watch.
         query: u32,
-        /// The service.
         service: Service,
-        /// After this one.
         after: Mark,
     },
     /// A registry tells a watcher of changes. There are no others of this service's list between `after` and `upto`.
@@ -137,7 +131,6 @@ pub enum Msg {
     Copy {
         /// Whom it is about.
         occupant: Occupant,
-        /// Of which service.
         service: Service,
         /// What it asked for.
         wish: Request,
@@ -146,7 +139,6 @@ pub enum Msg {
     Unheard {
         /// The instance.
         occupant: Occupant,
-        /// Its service.
         service: Service,
     },
     /// A registry that starts asks a peer for all that it knows.
@@ -190,7 +182,6 @@ pub enum Msg {
         nonce: u32,
         /// Who answers.
         occupant: Occupant,
-        /// Its service.
         service: Service,
         /// Whether it may take calls.
         ready: bool,
@@ -205,7 +196,6 @@ pub enum Msg {
     Restarted {
         /// The instance.
         occupant: Occupant,
-        /// Its service.
         service: Service,
     },
     /// An instance asks a backend that it needs whether it is there.

@@ -17,20 +17,20 @@
 //! [`Bug`] lists the bugs that can be planted. Registries that share a log embed
 //! [Raft's core](faultlab_consensus::raft::Core) with the catalogue as the state machine, and are checked by Raft's properties as well.
 
-pub mod automation;
+mod automation;
 mod bugs;
 mod catalog;
-pub mod client;
+mod client;
 mod config;
-pub mod counters;
-pub mod disk;
-pub mod instance;
+mod counters;
+mod disk;
+mod instance;
 pub mod message;
 mod narrator;
-pub mod properties;
+mod properties;
 mod protocol;
 mod scenario;
-pub mod server;
+mod server;
 pub mod stage;
 pub mod testing;
 mod words;

@@ -146,7 +146,6 @@ fn unready(ready: bool) -> &'static str {
     if ready { "" } else { " (not ready)" }
 }
 
-/// Who is on a list.
 pub(super) fn listed(list: &[(Occupant, bool)]) -> String {
     joined(list.iter().map(|(occupant, ready)| format!("{occupant:?}{}", unready(*ready))))
 }

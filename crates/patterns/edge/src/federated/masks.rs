@@ -18,9 +18,7 @@ use std::sync::Arc;
 /// A client in a round of secure aggregation. It stands for a public key and for encrypted shares.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Member {
-    /// The client.
     pub client: NodeId,
-    /// How many rows it has.
     pub rows: u32,
     key: u64,
     seed: u64,
@@ -45,7 +43,6 @@ pub enum Secret {
 /// A share of a secret. The sender of the message is its holder.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Share {
-    /// Of which secret.
     pub of: Secret,
     value: u64,
 }

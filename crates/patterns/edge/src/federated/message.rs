@@ -46,7 +46,6 @@ pub enum Msg {
     Shares(Job, Member),
     /// The server asks a client to train.
     Train {
-        /// The job.
         job: Job,
         /// The model to start from.
         model: Vector,
@@ -57,11 +56,9 @@ pub enum Msg {
     },
     /// The client's result.
     Update {
-        /// The job.
         job: Job,
         /// What it has learned.
         change: Change,
-        /// From how many rows.
         rows: u32,
         /// The size on the wire.
         bytes: u32,
@@ -111,7 +108,6 @@ pub struct Checkpoint {
     pub round: u64,
     /// How many new models were made.
     pub version: u32,
-    /// The model.
     pub model: Vector,
     /// The updates that the last round added to it.
     pub used: Vec<(NodeId, Job)>,

@@ -3,15 +3,15 @@
 //! Reading order: [`message`], [`client`], [`server`], [`masks`].
 
 mod bugs;
-pub mod client;
-pub mod config;
+mod client;
+mod config;
 mod learning;
-pub mod masks;
-pub mod message;
+mod masks;
+mod message;
 mod narrator;
 mod picture;
 mod properties;
-pub mod server;
+mod server;
 mod studies;
 pub mod testing;
 mod tradeoffs;

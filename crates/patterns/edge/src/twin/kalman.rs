@@ -8,7 +8,6 @@ use faultlab_scenario::kit::Real;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Estimate {
-    /// That reading.
     pub reading: Reading,
     /// The expected temperature.
     pub mean: Real,

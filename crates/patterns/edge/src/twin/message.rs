@@ -73,7 +73,6 @@ impl Default for State {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub struct Desired {
-    /// The setpoint.
     pub setpoint: i32,
     /// The reported revision at the time of the request.
     pub based_on: u64,
@@ -175,7 +174,6 @@ pub enum Msg {
     Status(State),
     /// An operation of the user. A change by hand passes through the plant, so no fault of the network affects it.
     Do(OpId, Op),
-    /// Its answer.
     Answer(OpId, Answer),
     /// To the broker: the number of this attempt to connect.
     Connect(u64),
@@ -187,9 +185,7 @@ pub enum Msg {
         connection: u64,
         /// How many packets the sender has sent before this one.
         number: u64,
-        /// How many it has received.
         received: u64,
-        /// The packet.
         packet: Packet,
     },
     /// A connection, and how many packets the sender has received. It also serves as MQTT's ping.

@@ -2,18 +2,18 @@
 //!
 //! Reading order: [`message`], [`site`], [`gateway`], [`mqtt`], [`broker`], [`shadow`], [`kalman`].
 
-pub mod broker;
+mod broker;
 mod bugs;
-pub mod config;
-pub mod gateway;
-pub mod kalman;
-pub mod message;
-pub mod mqtt;
+mod config;
+mod gateway;
+mod kalman;
+mod message;
+mod mqtt;
 mod narrator;
 mod picture;
 mod properties;
-pub mod shadow;
-pub mod site;
+mod shadow;
+mod site;
 mod studies;
 pub mod testing;
 mod tradeoffs;

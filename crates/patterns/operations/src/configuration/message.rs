@@ -57,7 +57,6 @@ pub enum Msg {
     Decided(u64, Answer),
     /// A server asks the one that it copies from whether it has more than this.
     Copy(Mark),
-    /// It has.
     Copied(Arc<Book>),
     /// An instance asks for its settings. Its questions have numbers, and answers refer to them.
     Get(u64),
@@ -79,7 +78,6 @@ pub enum Msg {
     Health(u64, Version, bool),
 }
 
-/// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Timer {

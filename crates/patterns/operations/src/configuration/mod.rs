@@ -2,19 +2,19 @@
 //!
 //! Reading order: [`release`], [`message`], [`server`], [`instance`], [`properties`].
 
-pub mod bugs;
-pub mod config;
-pub mod disk;
-pub mod instance;
-pub mod message;
+mod bugs;
+mod config;
+mod disk;
+mod instance;
+mod message;
 mod narrator;
-pub mod operator;
+mod operator;
 mod pattern;
 mod products;
-pub mod profile;
-pub mod properties;
-pub mod release;
-pub mod server;
+mod profile;
+mod properties;
+mod release;
+mod server;
 mod studies;
 pub mod testing;
 mod vary;

@@ -22,13 +22,11 @@ pub struct Event {
 /// Which objects a reader wants to see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Interest {
-    /// All.
     All,
     /// The members on a host.
     Host(NodeId),
     /// A cluster, and what belongs to it.
     Cluster(u32),
-    /// The lease.
     Lease,
 }
 
@@ -48,7 +46,6 @@ impl Interest {
 pub struct Catalog {
     /// The last change that is included.
     pub revision: Revision,
-    /// The objects.
     pub objects: OrderedMap<Key, Object>,
     /// The latest changes, the oldest first.
     log: VecDeque<Event>,

@@ -71,7 +71,6 @@ impl Feed {
     }
 }
 
-/// Sends them.
 pub fn send(news: News, ctx: &mut Context<Msg>) {
     news.into_iter().for_each(|(node, message)| ctx.send(node, message));
 }

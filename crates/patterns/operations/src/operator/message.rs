@@ -36,9 +36,7 @@ pub enum Msg {
     Listed {
         /// The request.
         by: Ticket,
-        /// At which revision.
         revision: Revision,
-        /// The objects.
         objects: Vec<Object>,
     },
     /// Tell me each change from here on.

@@ -3,26 +3,26 @@
 //! Reading order: [`object`], [`reconcile`] and [`edge`] (what an operator decides), [`message`], [`store`], [`api`], [`informer`] (list and
 //! watch), [`queue`], [`elector`], [`controller`], [`host`], [`user`], [`properties`].
 
-pub mod api;
-pub mod catalog;
-pub mod controller;
-pub mod edge;
-pub mod elector;
-pub mod feed;
-pub mod host;
-pub mod informer;
-pub mod message;
+mod api;
+mod catalog;
+mod controller;
+mod edge;
+mod elector;
+mod feed;
+mod host;
+mod informer;
+mod message;
 mod narrator;
-pub mod object;
+mod object;
 mod products;
-pub mod properties;
-pub mod queue;
-pub mod reconcile;
-pub mod store;
+mod properties;
+mod queue;
+mod reconcile;
+mod store;
 mod study;
 pub mod testing;
 mod tradeoffs;
-pub mod user;
+mod user;
 mod words;
 mod workload;
 

@@ -39,7 +39,6 @@ impl Key {
     }
 }
 
-/// An object.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Object {
     /// Its name.
@@ -59,20 +58,15 @@ pub struct Object {
 /// What an object says.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Body {
-    /// A cluster.
     Cluster(Spec, Status),
-    /// The lease.
     Lease(Lease),
-    /// A member.
     Member(Member),
-    /// A volume.
     Volume,
 }
 
 /// The desired state of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Spec {
-    /// How many members.
     pub members: u32,
     /// Which release they run.
     pub release: u32,

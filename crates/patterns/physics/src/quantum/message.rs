@@ -115,7 +115,6 @@ pub enum Msg {
     Key { block: u64, length: u64, hash: u64 },
 }
 
-/// The timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Timer {

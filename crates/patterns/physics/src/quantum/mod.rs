@@ -3,10 +3,10 @@
 //! Reading order: [`werner`], [`message`], then [`chain`] or [`bb84`].
 
 pub mod bb84;
-pub mod chain;
+mod chain;
 mod chance;
 mod config;
-pub mod message;
+mod message;
 mod narrator;
 mod picture;
 mod studies;

@@ -45,7 +45,6 @@ impl Msg {
     }
 }
 
-/// The timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Timer {

@@ -4,14 +4,14 @@
 
 mod config;
 mod layout;
-pub mod message;
+mod message;
 mod narrator;
-pub mod neurons;
+mod neurons;
 mod picture;
-pub mod processor;
-pub mod properties;
-pub mod reference;
-pub mod router;
+mod processor;
+mod properties;
+mod reference;
+mod router;
 mod studies;
 pub mod testing;
 mod tradeoffs;

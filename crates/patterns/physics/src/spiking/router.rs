@@ -6,7 +6,6 @@ use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::{NodeId, Span};
 use std::collections::VecDeque;
 
-/// A router.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Router {
     /// The next hops, by the core that a packet comes from.

@@ -49,11 +49,8 @@ pub type Slot = (Height, Round, Step);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub struct Statement {
-    /// Its height.
     pub height: Height,
-    /// Its round.
     pub round: Round,
-    /// Its step.
     pub step: Step,
     /// The block; `None` is a vote for nil.
     pub block: Option<Block>,
@@ -87,7 +84,6 @@ pub struct Certificate {
     pub height: Height,
     /// The round of the precommits.
     pub round: Round,
-    /// The block.
     pub block: Block,
     /// The precommits, in the order of their signers.
     pub precommits: Arc<[Signed<Statement>]>,
@@ -135,9 +131,7 @@ pub enum Timer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Polka {
-    /// The round.
     pub round: Round,
-    /// The block.
     pub block: Block,
 }
 

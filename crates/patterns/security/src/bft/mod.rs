@@ -5,7 +5,7 @@
 mod drawing;
 mod evidence;
 mod log;
-pub mod message;
+mod message;
 mod narrator;
 mod progress;
 mod properties;
@@ -13,7 +13,7 @@ mod signer;
 mod study;
 pub mod testing;
 mod tradeoffs;
-pub mod validator;
+mod validator;
 pub mod validator_set;
 
 use faultlab_check::Monitor;

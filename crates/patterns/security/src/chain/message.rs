@@ -27,7 +27,6 @@ pub enum Payee {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub struct Transaction {
-    /// The coins.
     pub inputs: [Coin; 2],
     /// Who gets them.
     pub payee: Payee,
@@ -85,7 +84,6 @@ impl fmt::Display for BlockId {
     }
 }
 
-/// A block.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub struct Block {
@@ -103,7 +101,6 @@ pub struct Block {
     pub next_work: Work,
     /// When the difficulty was last set.
     pub retargeted: LocalTime,
-    /// Its transactions.
     pub transactions: Vec<Transaction>,
 }
 

@@ -6,7 +6,7 @@ mod attacker;
 mod drawing;
 mod ledger;
 mod merchant;
-pub mod message;
+mod message;
 mod miner;
 mod narrator;
 mod network;

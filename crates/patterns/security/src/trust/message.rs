@@ -51,7 +51,6 @@ impl Roots {
 pub struct Bundle {
     /// Grows with each push.
     pub version: u32,
-    /// The roots.
     pub roots: Roots,
     /// The policy: all proxies may call each other, except this one.
     pub denied: Option<NodeId>,
@@ -67,7 +66,6 @@ pub enum Refusal {
     UnknownRoot,
     /// The certificate or its root has expired.
     Expired,
-    /// It is not valid yet.
     NotYetValid,
     /// The policy forbids the call.
     Denied,

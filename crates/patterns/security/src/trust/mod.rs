@@ -5,7 +5,7 @@
 mod authority;
 mod control;
 mod drawing;
-pub mod message;
+mod message;
 mod narrator;
 mod properties;
 mod proxy;

@@ -42,7 +42,6 @@ pub(crate) fn routes_of(node: &Node<Msg>) -> &[Route] {
 pub struct Need {
     /// The way to the service.
     pub route: u32,
-    /// What is asked there.
     pub asked: Asked,
     /// When what needs the call has no time left, by this node's steady clock.
     pub until: LocalTime,

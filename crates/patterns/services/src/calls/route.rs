@@ -21,7 +21,6 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Plan {
-    /// The service.
     pub service: u32,
     /// The list of instances that it follows: that of the service, or that of its replicas.
     pub(crate) list: List,
@@ -80,9 +79,7 @@ impl Plan {
 /// A rule that drops a share of the requests.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Dropping {
-    /// Google's.
     Google(Throttle),
-    /// go-zero's.
     GoZero(GoZeroBreaker),
 }
 
@@ -345,7 +342,6 @@ impl Route {
         paid
     }
 
-    /// A retry has ended.
     pub(super) fn end_retry(&mut self) {
         if let Some(retries) = &mut self.retries_at_once {
             retries.ended();

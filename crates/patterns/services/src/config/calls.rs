@@ -221,7 +221,6 @@ impl Short for Call {
 pub struct Stage(pub Vec<Brief<Call>>);
 
 impl Stage {
-    /// The calls.
     pub fn calls(&self) -> impl Iterator<Item = &Call> {
         self.0.iter().map(|call| &call.0)
     }

@@ -198,7 +198,6 @@ impl Breaker {
 pub enum BreakerWindow {
     /// The last so many.
     Calls(u32),
-    /// Those of this time.
     Time(Span),
 }
 

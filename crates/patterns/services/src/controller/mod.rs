@@ -55,11 +55,9 @@ pub struct Plan {
     pub instances: u32,
     /// How long a change of the list of instances takes to reach callers.
     pub known_after: Span,
-    /// How it scales.
     pub scaling: Option<Scaling>,
     /// The node that holds requests while there is no instance.
     pub activator: Option<NodeId>,
-    /// The release.
     pub release: Option<ReleasePlan>,
     /// How it probes instances.
     pub probing: Option<Probing>,
@@ -74,7 +72,6 @@ pub struct Plan {
 /// How a new version comes.
 #[derive(Clone, Copy, Debug)]
 pub struct ReleasePlan {
-    /// When.
     pub at: Span,
     /// The share of requests that it fails, if that differs from the version before.
     pub errors: Option<Share>,
@@ -124,7 +121,6 @@ pub enum Stage {
     Canary {
         /// Succeeded.
         ok: u64,
-        /// Failed.
         failed: u64,
         /// Whether it was watched long enough, and tells its last numbers.
         over: bool,
@@ -158,7 +154,6 @@ pub(crate) struct Habits {
     pub(crate) takes_fresh_places: bool,
 }
 
-/// A controller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Controller {
     /// What it does.

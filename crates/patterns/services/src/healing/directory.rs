@@ -122,7 +122,6 @@ impl Actor<Msg> for Worker {
     }
 }
 
-/// The directory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Directory {
     table: Fixed<Table>,

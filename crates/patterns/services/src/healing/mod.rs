@@ -61,13 +61,11 @@ pub struct Told {
     pub serves: bool,
     /// Requests that were answered.
     pub done: u64,
-    /// Those of them that failed.
     pub failed: u64,
     /// How long all requests have been there together, in nanoseconds; it wraps around.
     pub stayed: u64,
     /// Requests that wait for a worker.
     pub waiting: u64,
-    /// Its workers.
     pub workers: u64,
 }
 

@@ -19,7 +19,6 @@ pub struct Job {
     pub(super) stage: u32,
     /// How many of its calls have not ended.
     pub(super) open: u32,
-    /// Whether it has a worker.
     pub(super) has_worker: bool,
     /// Whether the answer that it fetches goes into the cache.
     pub(super) fetches: bool,

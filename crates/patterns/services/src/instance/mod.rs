@@ -59,7 +59,6 @@ pub struct Purpose {
     optional: bool,
 }
 
-/// An instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
     plan: Fixed<Plan>,
@@ -99,7 +98,6 @@ pub struct Instance {
     admission: Admission,
     answers: Option<Answers>,
     usage: Usage,
-    /// What it calls.
     pub calls: Calls<Purpose>,
     /// What came and went.
     pub books: Books,
@@ -187,7 +185,6 @@ impl Instance {
         self.busy
     }
 
-    /// How many workers there are.
     pub fn workers(&self) -> u32 {
         self.plan.workers
     }

@@ -53,11 +53,9 @@ pub struct Endpoint {
 pub struct Step {
     /// The way to the service.
     pub route: u32,
-    /// The endpoint there.
     pub endpoint: u32,
     /// The share of requests that need it.
     pub share: Share,
-    /// How many times.
     pub times: u32,
     /// Whether the request goes on without it if it fails.
     pub optional: bool,

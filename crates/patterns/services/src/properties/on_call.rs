@@ -68,7 +68,6 @@ struct Seen {
     bad: u64,
     /// For each service its answers, how many were failures, and how long callers waited.
     services: OrderedMap<usize, (u64, u64, Span)>,
-    /// Who called whom.
     calls: OrderedSet<(Service, usize)>,
     /// Lines in logs: who complained about whom, and how often.
     lines: OrderedMap<(Service, usize), u64>,

@@ -6,7 +6,6 @@ use faultlab_core::engine::Span;
 use faultlab_policy::calling::{Balancer, Choose};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
-/// The supermarket model.
 pub(super) const SUPERMARKET: Model = Model::new(
     "supermarket",
     "How long a request takes if it goes to the least busy of some servers that are drawn at random",

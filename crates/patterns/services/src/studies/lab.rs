@@ -140,13 +140,11 @@ impl Work {
 /// A service that gets requests at random moments.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Station {
-    /// How many instances it has.
     pub(super) instances: u32,
     /// How many requests each works on at once.
     pub(super) workers: u32,
     /// How many more can wait there.
     pub(super) queue: u32,
-    /// Its work.
     pub(super) work: Work,
     /// How much work comes, in millionths of what all workers can do.
     pub(super) busy: u64,

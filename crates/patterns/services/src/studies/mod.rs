@@ -32,7 +32,6 @@ mod tracing;
 
 use faultlab_scenario::study::Model;
 
-/// All of them.
 pub(super) const ALL: &[Model] = &[
     balancing::SUPERMARKET,
     balancing::BALANCERS,

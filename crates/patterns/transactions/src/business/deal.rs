@@ -66,7 +66,6 @@ pub struct Line {
 /// What one party has to do for a deal.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Part {
-    /// The party.
     pub party: Party,
     /// Its lines, in the order of their items.
     pub lines: Lines,
@@ -88,7 +87,6 @@ pub enum Deal {
     },
     /// A piece of a product is paid, taken from the warehouse and delivered.
     Order {
-        /// The product.
         product: u32,
         /// The account that pays its price.
         by: u32,

@@ -20,9 +20,7 @@ pub struct Balance {
 pub struct Refusal {
     /// What there is too little of.
     pub item: Item,
-    /// How much is needed.
     pub needed: u32,
-    /// How much is free.
     pub free: Amount,
 }
 

@@ -25,16 +25,16 @@
 //! beforehand ([`refusal`](Ledger::refusal)), because that question belongs to the pattern, and leaving it out is a bug that
 //! must be able to happen. So balances may fall below zero, and [`Audit`] sees it.
 
-pub mod audit;
-pub mod deal;
+mod audit;
+mod deal;
 pub mod ledger;
-pub mod lines;
+mod lines;
 pub(crate) mod narrator;
 pub mod receipts;
 mod scans;
-pub mod setting;
+mod setting;
 pub(crate) mod testing;
-pub mod traffic;
+mod traffic;
 mod words;
 
 pub use audit::{Audit, claims};

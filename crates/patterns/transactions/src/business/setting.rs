@@ -54,12 +54,10 @@ impl Business {
         Party((account - 1) % self.banks)
     }
 
-    /// The warehouse.
     pub fn warehouse(&self) -> Party {
         Party(self.banks)
     }
 
-    /// The courier.
     pub fn courier(&self) -> Party {
         Party(self.banks + 1)
     }

@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 /// A disk; each kind of node uses its own part of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    /// A bank's.
     pub bank: Bank,
     /// The broker's.
     pub queue: Queue,
@@ -40,7 +39,6 @@ pub enum Entry {
 /// Something that is sent until it is answered, and when it is sent again.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Pending {
-    /// What.
     pub event: Event,
     /// When it is sent again, by the clock of the node that sends it.
     pub due: LocalTime,
@@ -121,13 +119,9 @@ pub enum Write {
         due: LocalTime,
     },
     /// A bank carries out an event: its effect and the inbox's row in one local transaction.
-    Consume {
-        /// The event.
-        event: Event,
-    },
+    Consume { event: Event },
     /// The broker accepts an event.
     Accept {
-        /// The event.
         event: Event,
         /// When it is delivered again.
         due: LocalTime,

@@ -50,7 +50,6 @@ pub enum Msg {
     Paid {
         /// The transfer.
         deal: DealId,
-        /// Whether it is committed.
         committed: bool,
     },
     /// A bank that publishes after it has committed says to itself that its commit is on disk.
@@ -59,20 +58,14 @@ pub enum Msg {
         events: Events,
     },
     /// A bank hands an event to the broker. Sent again until the broker has it, if the bank keeps it until then.
-    Publish {
-        /// The event.
-        event: Event,
-    },
+    Publish { event: Event },
     /// The broker has the event, which is on disk.
     Published {
         /// Its number.
         id: EventId,
     },
     /// The broker hands an event to the bank that it is for. Sent again until the bank answers: at least once.
-    Deliver {
-        /// The event.
-        event: Event,
-    },
+    Deliver { event: Event },
     /// The bank has carried the event out, now or earlier, which is on disk.
     Delivered {
         /// Its number.
@@ -80,7 +73,6 @@ pub enum Msg {
     },
 }
 
-/// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Look through the tables for what has to be sent again.

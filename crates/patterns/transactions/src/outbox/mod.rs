@@ -11,18 +11,18 @@
 //! | [`disk`] | what survives a crash: outbox, inbox, queue |
 //! | [`properties`] | what must hold in every run |
 
-pub mod application;
-pub mod bank;
-pub mod broker;
+mod application;
+mod bank;
+mod broker;
 mod bugs;
 mod config;
-pub mod disk;
+mod disk;
 pub mod known;
 mod liveness;
-pub mod message;
+mod message;
 mod narrator;
 mod pattern;
-pub mod properties;
+mod properties;
 mod studies;
 pub mod testing;
 mod tradeoffs;

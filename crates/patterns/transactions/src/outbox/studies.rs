@@ -14,7 +14,6 @@ use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
-/// All studies.
 pub(super) const ALL: &[Study] = &[CRASHES];
 
 /// What one crash at a random moment does.
@@ -34,7 +33,6 @@ const CRASHES: Study = Study {
     trial,
 };
 
-/// What is looked for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Looked {
     /// The payer's bank has committed, and the receiver's never hears of it.

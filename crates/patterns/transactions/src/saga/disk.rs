@@ -52,7 +52,6 @@ pub struct Saga {
 pub enum Mark {
     /// It turned back, with these steps still to be taken.
     Turned(u128),
-    /// It ended.
     Ended {
         /// Whether all steps are done; otherwise all are compensated.
         done: bool,
@@ -173,7 +172,6 @@ pub enum Write {
     Answered {
         /// The saga.
         deal: DealId,
-        /// By place.
         place: u8,
         /// When the others are called again.
         due: Due,
@@ -198,7 +196,6 @@ pub enum Write {
     },
     /// The saga has ended.
     End {
-        /// Which.
         deal: DealId,
         /// Whether all steps are done.
         done: bool,
@@ -216,7 +213,6 @@ pub enum Write {
     Hop {
         /// The saga.
         deal: DealId,
-        /// Where to.
         hop: Box<Hop>,
     },
     /// The next participant has taken the saga over.
@@ -226,7 +222,6 @@ pub enum Write {
     },
     /// The saga is back at the first participant of a choreography.
     Back {
-        /// Which.
         deal: DealId,
         /// Whether all steps are done.
         done: bool,

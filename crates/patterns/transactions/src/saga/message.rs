@@ -71,7 +71,6 @@ pub enum Msg {
     },
 }
 
-/// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// On the nodes that drive sagas: look for those that are due.

@@ -15,7 +15,7 @@
 //! | [`properties`] | what must hold in every run |
 
 mod answers;
-pub mod application;
+mod application;
 mod bugs;
 mod choreography;
 mod config;
@@ -24,11 +24,11 @@ mod liveness;
 pub mod message;
 mod narrator;
 mod odds;
-pub mod orchestrator;
+mod orchestrator;
 pub mod participant;
 mod pattern;
 mod policies;
-pub mod properties;
+mod properties;
 pub mod slip;
 mod studies;
 pub mod testing;

@@ -11,7 +11,6 @@ use faultlab_core::sim::{Setup, Stats, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
-/// All studies.
 pub(super) const ALL: &[Study] = &[SUCCESS, STEPS, EARLIER_COMPENSATIONS, ALL_COMPENSATIONS];
 
 const SOURCE: &str = "k steps one after the other, each of which fails for good with chance p: all succeed with (1 - p)^k; on average \

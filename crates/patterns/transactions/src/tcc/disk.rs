@@ -120,7 +120,6 @@ pub enum Write {
     Decide {
         /// The transaction.
         deal: DealId,
-        /// Whether to confirm.
         confirm: bool,
         /// When to call again those who have not answered.
         due: LocalTime,

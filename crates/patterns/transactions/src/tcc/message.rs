@@ -39,7 +39,6 @@ pub enum Msg {
     Tried {
         /// The transaction.
         deal: DealId,
-        /// Whether it has reserved.
         reserved: bool,
     },
     /// An application asks the manager to confirm, because all participants have reserved. Sent again until the manager answers.
@@ -58,7 +57,6 @@ pub enum Msg {
     Decided {
         /// The transaction.
         deal: DealId,
-        /// Whether it is confirmed.
         confirmed: bool,
     },
     /// The manager asks a participant to make its reservation final. Sent again until it answers; it must not refuse.
@@ -90,7 +88,6 @@ pub enum Msg {
     },
 }
 
-/// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// On the manager: look for transactions that are due. On a participant: for reservations that have expired.

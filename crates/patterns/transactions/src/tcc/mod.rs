@@ -12,18 +12,18 @@
 //! | [`disk`] | what survives a crash |
 //! | [`properties`] | what must hold in every run |
 
-pub mod application;
+mod application;
 mod bugs;
 mod config;
-pub mod disk;
+mod disk;
 mod expiry;
 mod liveness;
-pub mod manager;
-pub mod message;
+mod manager;
+mod message;
 mod narrator;
-pub mod participant;
+mod participant;
 mod pattern;
-pub mod properties;
+mod properties;
 mod studies;
 pub mod testing;
 mod tradeoffs;

@@ -13,7 +13,6 @@ use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Measurement, Published, Statistic, Study};
 
-/// All studies.
 pub(super) const ALL: &[Study] = &[BARRIER];
 
 /// How often a try comes after its cancel, and what it leaves.
@@ -35,7 +34,6 @@ const BARRIER: Study = Study {
 /// How long a try is under way at most.
 const LONGEST: Span = Span::from_secs(8);
 
-/// What is looked for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Looked {
     /// A try that was turned away.

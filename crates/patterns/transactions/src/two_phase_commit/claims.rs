@@ -55,7 +55,6 @@ pub(super) const DONE: Property = Property::sometimes(
     "A coordinator that aborts every transaction would satisfy all properties above.",
 );
 
-/// All of them.
 pub(super) fn all() -> Vec<Property> {
     let own = [FINAL, ATOMICITY, SURVIVAL, EVERY_VOTE, BINDS, EXCLUDE, LOOKS];
     own.into_iter().chain(business::claims(Kind::Always)).chain([TOLD, TWICE, BLOCKED, DONE]).collect()

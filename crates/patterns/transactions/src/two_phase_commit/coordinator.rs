@@ -59,9 +59,7 @@ pub(super) struct Member {
 /// What a transaction waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Stage {
-    /// Locks.
     Locking,
-    /// Votes.
     Voting,
     /// Three-phase commit: the readiness of all participants.
     PreCommitting,
@@ -215,7 +213,6 @@ impl Coordinator {
         }
     }
 
-    /// A vote.
     pub(super) fn on_vote(&mut self, from: NodeId, txn: Txn, vote: Vote, ctx: &mut Context<Msg>) {
         let Some(active) = self.active.get_mut(txn) else { return self.tell_left_over(from, txn, ctx) };
         if active.stage != Stage::Voting {

@@ -134,7 +134,6 @@ pub enum Write {
     PreCommitting {
         /// The transaction.
         txn: Txn,
-        /// The participants.
         participants: Arc<[NodeId]>,
         /// Whose it is, and the client's number for it.
         client: Option<(NodeId, Serial)>,

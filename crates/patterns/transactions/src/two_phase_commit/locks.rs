@@ -118,7 +118,6 @@ impl Locks {
         self.claims.iter().filter(|claim| claim.held).map(|claim| (claim.item, claim.txn))
     }
 
-    /// Who waits for what.
     pub fn waiting(&self) -> impl Iterator<Item = (Item, Txn)> {
         self.claims.iter().filter(|claim| !claim.held).map(|claim| (claim.item, claim.txn))
     }

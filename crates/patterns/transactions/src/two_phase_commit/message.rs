@@ -68,7 +68,6 @@ pub enum Msg {
     Vote {
         /// The transaction.
         txn: Txn,
-        /// The vote.
         vote: Vote,
     },
     /// Three-phase commit: all participants have voted yes; be ready to commit even without the decision.
@@ -85,7 +84,6 @@ pub enum Msg {
     Decide {
         /// The transaction.
         txn: Txn,
-        /// The decision.
         decision: Decision,
     },
     /// The participant has carried a commit out and will never ask about it again.
@@ -102,7 +100,6 @@ pub enum Msg {
     Standing {
         /// The transaction.
         txn: Txn,
-        /// Its state.
         state: State,
     },
     /// A transaction with a single participant, which decides alone.
@@ -140,7 +137,6 @@ pub enum Vote {
     No(Why),
 }
 
-/// The timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// A coordinator has waited long enough for what it needs next.

@@ -19,22 +19,22 @@
 //!
 //! Accounts, books and transfers are the [business](super::business) that all patterns of distributed transactions share.
 
-pub mod bugs;
+mod bugs;
 mod claims;
-pub mod client;
+mod client;
 mod config;
-pub mod coordinator;
-pub mod disk;
-pub mod doubt;
+mod coordinator;
+mod disk;
+mod doubt;
 mod liveness;
 pub mod locks;
 mod lookahead;
 pub mod message;
 mod narrator;
-pub mod outcome;
-pub mod participant;
+mod outcome;
+mod participant;
 mod pattern;
-pub mod properties;
+mod properties;
 mod show;
 mod stalls;
 mod studies;
@@ -42,7 +42,7 @@ pub mod testing;
 mod tradeoffs;
 pub mod txn;
 mod vary;
-pub mod vote;
+mod vote;
 
 pub use bugs::Bug;
 pub use config::{Config, Load, Phases, Termination};

@@ -72,7 +72,6 @@ impl Participant {
         &self.touched
     }
 
-    /// Its locks.
     pub fn locks(&self) -> &Locks {
         &self.locks
     }

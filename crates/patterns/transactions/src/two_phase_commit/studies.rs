@@ -17,7 +17,6 @@ use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Figure, Law as Shares, Line, Measurement, Published, Statistic, Study};
 
-/// All studies.
 pub(super) const ALL: &[Study] = &[MESSAGES, FORCED_WRITES, BLOCKING, BLOCKED_TIME, HOT_ROW];
 
 const SOURCE: &str = "Gray, Notes on Data Base Operating Systems (1978); Mohan, Lindsay and Obermarck (1986), tables of messages and \

@@ -11,7 +11,7 @@ use faultlab_core::engine::Span;
 ///
 /// ```
 /// use faultlab::engine::Span;
-/// use faultlab::scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
+/// use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 ///
 /// /// Of a number of coins, how many show heads.
 /// const COINS: Model = Model::new("coins", "How many coins show heads", expected, trial)
@@ -108,7 +108,6 @@ impl Model {
 pub struct Prediction {
     /// The case, in a few words.
     pub case: String,
-    /// What a measurement is.
     pub measures: Measurement,
     /// What is known about it; nothing if it was never computed or measured.
     pub published: Vec<Published>,

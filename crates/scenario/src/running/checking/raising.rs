@@ -13,7 +13,6 @@ pub struct CheckStage {
     pub bounds: String,
     /// How many states it visited.
     pub states: u64,
-    /// Why it ended.
     pub ending: Ending,
 }
 

@@ -68,7 +68,6 @@ pub struct Progress {
 /// How large a scenario is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Size {
-    /// Faults.
     pub faults: usize,
     /// Operations, if they are listed.
     pub operations: Option<usize>,
@@ -119,7 +118,6 @@ pub enum ShrinkError {
 pub struct Cost {
     /// Candidates that were run.
     pub runs: u32,
-    /// The events of all of them.
     pub events: u64,
 }
 

@@ -57,7 +57,6 @@ enum Sending {
     Snapshot {
         /// Where it ends.
         index: Index,
-        /// When it was sent.
         sent: LocalTime,
     },
 }

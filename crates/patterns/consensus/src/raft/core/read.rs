@@ -23,7 +23,6 @@ pub(super) struct WaitingRead<Q> {
     pub(super) op: OpId,
     /// The query; `None` if a follower has it and only wants to know how far it must have come, or if only the members were asked for.
     pub(super) query: Option<Q>,
-    /// Which follower that is.
     pub(super) follower: Option<NodeId>,
     /// The round that a majority must confirm.
     pub(super) round: u64,

@@ -36,7 +36,6 @@ const ELECTED: &str = "a-leader-is-elected";
 struct Seen {
     /// The fingerprint at each index of its log that it still has.
     log: Tail<u64>,
-    /// The term in which it leads.
     leads: Option<Term>,
     commit: Index,
     applied: Index,

@@ -20,7 +20,6 @@ pub struct Look<'a, P: Protocol, S: StateMachine> {
     pub world: &'a World<P>,
     /// The server.
     pub node: NodeId,
-    /// Its core.
     pub core: &'a Core<S>,
     /// Its disk, as it sees it.
     pub disk: &'a RaftDisk<S>,

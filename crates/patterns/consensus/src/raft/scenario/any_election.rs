@@ -5,7 +5,6 @@ use faultlab_core::engine::distribution::Distribution;
 use faultlab_core::engine::{Span, SpanRange, Time};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values};
 
-/// All of them.
 pub(super) const ALL: &[Model] = &[SPLITS, TIMES];
 
 const SERVERS: Parameter = Parameter::count("servers", "How many servers there are", 5, 3, 15);

@@ -11,7 +11,6 @@ use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::Pattern;
 use faultlab_scenario::study::{By, Case, Figure, Measurement, Published, Statistic, Study};
 
-/// All studies.
 pub(super) const ALL: &[Study] = &[SPLIT_VOTES, ELECTION_TIME, FIGURE_16];
 
 /// How often the first term has no winner.

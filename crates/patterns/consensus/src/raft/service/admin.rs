@@ -62,7 +62,6 @@ impl AdminRequest {
 pub struct Step {
     /// How long after the start.
     pub at: Span,
-    /// The request.
     pub wish: AdminRequest,
     /// How long the operator keeps asking; `None` until the request is fulfilled.
     pub within: Option<Span>,

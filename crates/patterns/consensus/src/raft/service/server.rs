@@ -65,10 +65,7 @@ pub enum Reply {
     /// The operator's request is fulfilled.
     Arranged,
     /// The server leads, and has done nothing.
-    Refused {
-        /// Why.
-        why: Refusal,
-    },
+    Refused { why: Refusal },
 }
 
 /// What the outside world asks of a client.

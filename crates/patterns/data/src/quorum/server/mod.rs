@@ -49,7 +49,6 @@ pub(super) struct Server {
     exchanged: usize,
     /// The tombstones that it is about to remove.
     reaping: OrderedMap<Key, Object>,
-    /// The step of its own join.
     pub(super) step: Option<join::Step>,
 }
 

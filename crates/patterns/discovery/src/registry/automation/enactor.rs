@@ -15,7 +15,6 @@ use std::sync::Arc;
 /// What an enactor is about to do.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Work {
-    /// It rests.
     Rest,
     /// It asks what is to be done.
     Look,

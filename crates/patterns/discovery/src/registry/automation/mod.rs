@@ -115,17 +115,9 @@ impl Automation {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Automated {
     /// The planner gives the zone a plan.
-    Put {
-        /// Its version.
-        version: Version,
-        /// The plan.
-        plan: Plan,
-    },
+    Put { version: Version, plan: Plan },
     /// The zone has the plan.
-    Kept {
-        /// Its version.
-        version: Version,
-    },
+    Kept { version: Version },
     /// An enactor asks what is to be done.
     Look {
         /// The number of the question.
@@ -144,7 +136,6 @@ pub enum Automated {
     Apply {
         /// The number of the attempt.
         nonce: u32,
-        /// The record.
         record: u32,
         /// The plan.
         version: Version,

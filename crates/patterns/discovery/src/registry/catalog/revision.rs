@@ -43,7 +43,6 @@ pub struct Event {
     pub revision: Revision,
     /// Whose list it changes.
     pub service: Service,
-    /// What it changes.
     pub change: Change,
 }
 
@@ -52,14 +51,12 @@ pub struct Event {
 pub enum Change {
     /// An instance is listed at the address, in place of the previous one.
     Put {
-        /// Who.
         occupant: Occupant,
         /// Whether its checks say that it takes calls.
         ready: bool,
     },
     /// No instance is listed at the address any more.
     Remove {
-        /// Who was.
         occupant: Occupant,
         /// Whether the lease ran out; otherwise the instance said goodbye.
         expired: bool,

@@ -24,9 +24,7 @@ use std::sync::Arc;
 /// What a client waits for from a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Wait {
-    /// A list.
     List,
-    /// News.
     News,
     /// Changes: a watch stands.
     Changes,
@@ -42,7 +40,6 @@ pub struct Asking {
     /// The number of the question that is open, or of the watch.
     query: u32,
     waits: Wait,
-    /// When it was asked.
     asked: LocalTime,
     /// When the ping that has not been answered was sent.
     pinged: Option<LocalTime>,

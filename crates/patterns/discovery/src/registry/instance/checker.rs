@@ -31,7 +31,6 @@ struct Target {
 pub struct Finding {
     /// How many there have been since the checker started.
     pub count: u64,
-    /// Of whom.
     pub occupant: Occupant,
     /// The result.
     pub good: bool,

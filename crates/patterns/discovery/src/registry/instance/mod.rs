@@ -32,7 +32,6 @@ pub enum Phase {
     Starting,
     /// It asks to be listed, and takes calls.
     Registering,
-    /// It is listed.
     Listed,
     /// It asks to be listed no longer, and still takes calls.
     Leaving,
@@ -58,7 +57,6 @@ impl Phase {
 pub struct Promise {
     /// Who promised.
     pub by: NodeId,
-    /// Until when.
     pub until: LocalTime,
 }
 
@@ -141,7 +139,6 @@ impl Instance {
         self.phase
     }
 
-    /// Whether it hangs.
     pub fn hangs(&self) -> bool {
         self.hangs
     }

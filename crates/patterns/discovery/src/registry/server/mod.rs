@@ -175,7 +175,6 @@ impl Server {
         self.leads
     }
 
-    /// What it has heard.
     pub fn heard(&self) -> &Heard {
         &self.heard
     }

@@ -15,15 +15,36 @@ use faultlab_core::engine::{LocalTime, NodeId};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Open {
     /// A change for an instance or a checker.
-    Change { to: NodeId, nonce: u32, request: Request, occupant: Occupant, came: LocalTime },
+    Change {
+        to: NodeId,
+        nonce: u32,
+        request: Request,
+        occupant: Occupant,
+        came: LocalTime,
+    },
     /// Whether an instance that renews is listed, and this server still leads.
-    Renewal { to: NodeId, nonce: u32, service: Service, occupant: Occupant, came: LocalTime },
-    /// A list.
-    List { to: NodeId, query: u32 },
+    Renewal {
+        to: NodeId,
+        nonce: u32,
+        service: Service,
+        occupant: Occupant,
+        came: LocalTime,
+    },
+    List {
+        to: NodeId,
+        query: u32,
+    },
     /// A list or a notice for a question that has waited.
-    Waited { to: NodeId, waiter: Waiter, asked: LocalTime },
+    Waited {
+        to: NodeId,
+        waiter: Waiter,
+        asked: LocalTime,
+    },
     /// How far the catalogue has come.
-    Ping { to: NodeId, query: u32 },
+    Ping {
+        to: NodeId,
+        query: u32,
+    },
     /// The end of these instances' leases.
     Expiry(Vec<Occupant>),
 }

@@ -19,11 +19,9 @@ use faultlab_core::engine::{LocalTime, NodeId, Span};
 pub struct Waiter {
     /// Its number.
     pub query: u32,
-    /// The service.
     pub service: Service,
     /// What the client has.
     pub since: Mark,
-    /// When it came.
     pub came: LocalTime,
     /// When it must be answered.
     pub until: LocalTime,

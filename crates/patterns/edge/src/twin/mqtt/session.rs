@@ -26,7 +26,6 @@ pub struct Store {
 pub enum Change {
     /// A reading has come. This is one record, so that a crash cannot keep the reading and lose its identifier.
     Receive {
-        /// The reading.
         reading: Reading,
         /// Whether it is queued to be sent on.
         queue: bool,

@@ -16,7 +16,6 @@ use faultlab_core::sim::workload::{Asking, Load, Nothing, Pace};
 use faultlab_core::sim::{Setup, World};
 use faultlab_scenario::study::Model;
 
-/// All models.
 pub(super) const ALL: &[Model] = &[propagation::PROPAGATION, herd::HERD, reach::REACH];
 
 /// A world with one operator, who is asked for one change, and whose disks cost nothing.

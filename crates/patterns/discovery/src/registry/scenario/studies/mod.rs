@@ -26,7 +26,6 @@ use models::{propagates, unnoticed};
 
 pub(super) use models::ALL as MODELS;
 
-/// All studies.
 pub(super) const ALL: &[Study] = &[LEASE_DETECTION, PROPAGATION, CRASH_KNOWN, AVAILABILITY, PROBE_DETECTION];
 
 /// Longer than anything here should take: what lasts longer counts as what never ends.

@@ -9,7 +9,6 @@ use crate::registry::config::{Config, Discovery, Kind};
 use faultlab_core::engine::{Span, SpanRange};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
-/// All models.
 pub(in super::super) const ALL: &[Model] =
     &[LEASE_DETECTION_AT, PROPAGATION_AT, CRASH_KNOWN_AT, AVAILABILITY_AT, PROBE_DETECTION_AT];
 

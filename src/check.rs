@@ -1,0 +1,25 @@
+//! What must hold in a run.
+//!
+//! A [`Monitor`] looks at the world after each event, and tells its [`Findings`] which [`Property`] broke. [`liveness`] has ready
+//! monitors for what must happen in time. [`Linearizable`] compares what clients saw with one of the [`models`].
+
+pub use faultlab_check::liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling};
+pub use faultlab_check::{
+    Calls, Findings, Fork, Interest, Judged, Kind, Linearizable, Lookahead, Memory, Monitor, Property, PropertyStatus,
+    Remark, Ruling, Verdict, Violation, Words, liveness, models,
+};
+
+/// What the model checker has found out.
+pub mod exhaustive {
+    pub use faultlab_check::exhaustive::{Coverage, Ending, Explored, Options, Progress, Strategy};
+}
+
+/// What clients saw.
+pub mod history {
+    pub use faultlab_check::history::{Datum, Format, History};
+}
+
+/// What a history is judged by, and the result.
+pub mod judgement {
+    pub use faultlab_check::judgement::{Consistency, Judgement, Keys};
+}
