@@ -74,7 +74,7 @@ runs:
     # A scenario that has failed does not hide the comparison.
     - if: ${{ !cancelled() && (inputs.architecture != '' || inputs.import != '') }}
       shell: bash
-      run: PATH="${VERSION:+$(python3 -m site --user-base)/bin:}$PATH" bash "$GITHUB_ACTION_PATH/packaging/compare"
+      run: PATH="${VERSION:+$(python3 -m site --user-base)/bin:}$PATH" bash "$GITHUB_ACTION_PATH/xtask/packaging/compare"
       env:
         VERSION: ${{ inputs.version }}
         ARCHITECTURE: ${{ inputs.architecture }}

@@ -1,4 +1,4 @@
-// The rules for all JavaScript that .ci/lint checks.
+// The rules for all JavaScript that `cargo xtask lint` checks.
 import js from '@eslint/js';
 import globals from 'globals';
 

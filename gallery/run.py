@@ -127,7 +127,8 @@ def main() -> None:
         parser.error(f"there is no bug {unknown[0]}: choose among {', '.join(bugs.names())}")
     if not os.path.isfile(FAULTLAB):
         parser.error("faultlab is not in PATH: install it, or name it in FAULTLAB")
-    results = [succeeds(name, lambda bug: check(bug, arguments)) for name in arguments.bug or bugs.names()]
+    possible = [name for name in bugs.names() if not arguments.replay or (GALLERY / name / "shrunk.toml").exists()]
+    results = [succeeds(name, lambda bug: check(bug, arguments)) for name in arguments.bug or possible]
     print(f"gallery: {results.count(True)} passed, {results.count(False)} failed")
     sys.exit(0 if all(results) else 1)
 

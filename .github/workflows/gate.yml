@@ -1,10 +1,15 @@
-# Runs the gate, `.ci/run`, for every change. The workflow `release` runs it too.
+# Runs the gate, `.ci/run`, for every change. The workflows `nightly` and `release` run every suite whole with it.
 name: gate
 on:
   push:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      task:
+        description: The arguments of `cargo xtask`.
+        type: string
+        required: true
   workflow_dispatch:
 
 permissions:
@@ -13,7 +18,7 @@ permissions:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: ${{ inputs.task && 150 || 60 }}
     steps:
       # Tests take programs of the released commits from git.
       - uses: actions/checkout@v4
@@ -37,6 +42,6 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.11"
-      - run: .ci/run
+      - run: .ci/run ${{ inputs.task }}
         env:
           CHROMIUM: /usr/bin/google-chrome

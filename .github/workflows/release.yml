@@ -1,4 +1,4 @@
-# Builds all packages when a tag such as v0.2.0 is pushed, and attaches them to a release if the gate passes.
+# Builds all packages when a tag such as v0.2.0 is pushed, and attaches them to a release if all suites pass.
 # It needs no secrets but the token that GitHub gives to every workflow.
 # Publishing on PyPI uses a trusted publisher, which is set up there once; until then the last job fails alone.
 name: release
@@ -13,6 +13,8 @@ permissions:
 jobs:
   gate:
     uses: ./.github/workflows/gate.yml
+    with:
+      task: full
 
   build:
     strategy:
@@ -39,7 +41,7 @@ jobs:
         if: runner.os == 'Windows'
       - run: |
           rustup component add llvm-tools
-          packaging/build ${{ matrix.options }}
+          cargo xtask package ${{ matrix.options }}
         if: runner.os != 'Windows'
       - name: The installed command runs in an empty folder
         run: |
@@ -58,7 +60,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: |
-          docker build -f packaging/Containerfile -t faultlab .
+          docker build -f xtask/packaging/Containerfile -t faultlab .
           docker run --rm faultlab run raft/leader_isolated
           docker save faultlab | gzip > faultlab-image.tar.gz
       - uses: actions/upload-artifact@v4
@@ -77,7 +79,7 @@ jobs:
       - uses: actions/download-artifact@v4
         with: { pattern: packages-*, merge-multiple: true, path: dist }
       - run: |
-          packaging/npm/pack
+          xtask/packaging/npm/pack
           cd dist
           sha256sum -- * > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes ./*

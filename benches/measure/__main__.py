@@ -1,6 +1,6 @@
 """Measures the figures of the book's pages on speed, planted bugs and mutants, and writes their tables.
 
-    python3 -B benches/measure [PAGE | TABLE]...
+    cargo xtask measure [PAGE | TABLE]...
 
 It builds the command in the profile `release`, and needs Linux, valgrind, and what `.ci/run` installs. Times need an idle machine.
 A table is found by its first line, and only its rows are replaced. So keep measured numbers out of the text around it.

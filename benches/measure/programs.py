@@ -7,7 +7,7 @@ from commands import ENVIRONMENT, ROOT, Ran, Rows, faultlab, median, run, second
 
 
 def find_servers() -> None:
-    ENVIRONMENT["PATH"] += ":" + run("env -u CARGO_TARGET_DIR .ci/servers", ROOT).output.strip()
+    ENVIRONMENT["PATH"] += ":" + run("env -u CARGO_TARGET_DIR xtask/scripts/servers", ROOT).output.strip()
 
 
 def plan_of(sweep: Ran) -> tuple[str, int]:

@@ -19,7 +19,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: faultlab
-          # An image of your own: packaging/Containerfile makes it.
+          # An image of your own: xtask/packaging/Containerfile makes it.
           image: faultlab:latest
           command: ["/bin/sh", "-c"]
           # Kubernetes tells a pod its index, but not how many there are, so `auto/8` does.

@@ -1,7 +1,9 @@
 """Parses exported traces with OpenTelemetry's protobuf classes, and compares the other formats with them."""
 import base64
 import json
+import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 from google.protobuf import json_format
@@ -22,8 +24,20 @@ def with_base64(value):
     }
 
 
-folder = Path(sys.argv[1])
-written = json.loads((folder / "otlp.json").read_text())
+def exported(faultlab):
+    """The spans of one run in each format."""
+    scenario = Path(__file__).parents[3] / "scenarios/services/traced_request.toml"
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([faultlab, "run", scenario, "--out", folder, "--no-page", "--quiet"], check=True)
+        for name in ("otlp", "jaeger", "zipkin"):
+            file = Path(folder, f"{name}.json")
+            run = Path(folder, "services/traced_request")
+            subprocess.run([faultlab, "export", run, "--format", name, "--out", file], check=True)
+            yield name, json.loads(file.read_text())
+
+
+exports = dict(exported(sys.argv[1]))
+written = exports["otlp"]
 # An unknown field, a number out of range or a wrong type is an error here.
 data = json_format.ParseDict(with_base64(written), TracesData())
 spans = {}
@@ -50,7 +64,7 @@ assert any(span.status.code == Status.STATUS_CODE_ERROR for span in spans.values
 
 # The other formats have the same spans with the same parents.
 jaeger = {}
-for trace in json.loads((folder / "jaeger.json").read_text())["data"]:
+for trace in exports["jaeger"]["data"]:
     for span in trace["spans"]:
         assert span["traceID"] == trace["traceID"] and span["processID"] in trace["processes"], span
         references = span["references"]
@@ -60,7 +74,7 @@ expected = {key: (span.trace_id.hex(), span.parent_span_id.hex()) for key, span 
 assert jaeger == expected, "Jaeger's file has other spans"
 
 zipkin = {}
-for span in json.loads((folder / "zipkin.json").read_text()):
+for span in exports["zipkin"]:
     assert span["timestamp"] > 0 and span["duration"] > 0 and span["name"] == span["name"].lower(), span
     assert all(isinstance(value, str) for value in span["tags"].values()), span
     assert span.get("kind") in (None, "CLIENT", "SERVER") and span["localEndpoint"]["serviceName"], span

@@ -1,4 +1,4 @@
-module tests/profiles
+module tests/oracles/profiles
 
 go 1.26.0
 

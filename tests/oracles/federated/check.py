@@ -1,6 +1,6 @@
 """Compares the pattern `federated` with Flower 1.42 on UCI's handwritten digits (Alpaydin and Kaynak).
 
-Usage: check.py FAULTLAB WHEEL. `benches/federated/flower.py` computes the expected values with Flower itself.
+Usage: check.py FAULTLAB. `benches/federated/flower.py` computes the expected values with Flower itself.
 """
 
 import gzip
@@ -8,7 +8,7 @@ import json
 import subprocess
 import sys
 import tempfile
-import zipfile
+from importlib.metadata import distribution
 from pathlib import Path
 
 SCENARIO = """
@@ -33,8 +33,10 @@ RESULTS = [
 ]
 
 
-def main(faultlab, wheel, folder):
-    rows = gzip.decompress(zipfile.ZipFile(wheel).read("sklearn/datasets/data/digits.csv.gz")).decode()
+def main(faultlab, folder):
+    # The package is installed without its dependencies, so it cannot be imported.
+    digits = distribution("scikit-learn").locate_file("sklearn/datasets/data/digits.csv.gz")
+    rows = gzip.decompress(digits.read_bytes()).decode()
     (folder / "digits.csv").write_text("".join(f"pixel{n}," for n in range(64)) + "label\n" + rows)
     for split, config, loss, right in RESULTS:
         violates = [] if loss else ["liars-are-outvoted", "model-does-not-diverge"]
@@ -51,4 +53,4 @@ def main(faultlab, wheel, folder):
 
 
 with tempfile.TemporaryDirectory() as place:
-    main(sys.argv[1], sys.argv[2], Path(place))
+    main(sys.argv[1], Path(place))

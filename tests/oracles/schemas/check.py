@@ -25,7 +25,7 @@ from fields import Field, Place
 from published import STRUCTS, fields_by_kind
 
 HERE = Path(__file__).parent
-READERS = HERE / "../../crates/import/src"
+READERS = HERE / "../../../crates/import/src"
 # The readers of the documents that are not objects of Kubernetes.
 CONFIGURED = {"Envoy": "configured/proxies/envoy", "go-zero": "configured/go_zero"}
 UNREADABLE = "${UNSET}"
