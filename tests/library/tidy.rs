@@ -122,7 +122,8 @@ fn a_pattern_uses_what_it_declares_and_no_other_pattern() {
         let declared = HOLDS.iter().find(|(holder, _)| holder == folder).map_or(&[][..], |(_, held)| *held);
         for path in sources(path).into_iter().filter(|path| !path.ends_with("tests.rs")) {
             let source = std::fs::read_to_string(&path).unwrap();
-            let code: Vec<&str> = source.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
+            let code: Vec<&str> =
+                source.lines().filter(|line| line.contains("::") && !line.trim_start().starts_with("//")).collect();
             for other in folders.keys().filter(|other| *other != folder && !declared.contains(&other.as_str())) {
                 let named = code.iter().find(|line| {
                     ["crate", "faultlab_consensus", "super::super"].iter().any(|path| names(line, path, other))

@@ -1,6 +1,7 @@
 //! What must be true of any answer about any architecture.
 //!
-//! `ARCHITECTURES=1000..3000 cargo test --release --test library architectures` tries other numbers, and more of them.
+//! `ARCHITECTURES=1000..3000 cargo test --release --test library architectures -- --include-ignored`
+//! tries other numbers, and more of them.
 #![cfg(all(feature = "ops", feature = "services"))]
 
 mod draw;
@@ -58,16 +59,16 @@ fn run(text: &str) -> Result<RunReport, String> {
     Ok(run)
 }
 
-fn failures(architecture: &Architecture) -> Result<u64, String> {
-    let stats = run(&architecture.text())?.stats;
-    Ok(stats.failed + stats.unknown)
+fn failures(run: &RunReport) -> u64 {
+    run.stats.failed + run.stats.unknown
 }
 
 fn a_named_cause_is_one_without_which_the_failures_go_away(architecture: &Architecture) -> Outcome {
     let faulty = run(&architecture.text())?;
-    let (failed, usual) = (failures(architecture)?, failures(&architecture.without_fault())?);
+    let healthy = run(&architecture.without_fault().text())?;
+    let (failed, usual) = (failures(&faulty), failures(&healthy));
     // A system that is overloaded anyway has many causes, and without one it has the next.
-    let piles_up = run(&architecture.without_fault().text())?.stats.remarks().iter().any(|it| it.about == "Backlog");
+    let piles_up = healthy.stats.remarks().iter().any(|it| it.about == "Backlog");
     if failed < 3 * usual + 10 || piles_up {
         return Ok(());
     }
@@ -82,7 +83,7 @@ fn a_named_cause_is_one_without_which_the_failures_go_away(architecture: &Archit
     law!(!texts.is_empty(), "{failed} requests fail, and no cause is named");
     // Without the fault itself they go away, as `usual` has shown.
     if !blamed.is_empty() && !blamed.contains(&architecture.fault.0) {
-        let left = failures(&architecture.with_perfect(&blamed))?;
+        let left = failures(&run(&architecture.with_perfect(&blamed).text())?);
         law!(left <= usual + failed / 2, "{left} of {failed} failures remain without these causes: {texts:?}");
     }
     Ok(())
@@ -238,11 +239,24 @@ fn numbers() -> Vec<u64> {
 }
 
 fn holds_for_all(law: fn(&Architecture) -> Outcome) {
+    holds_for(&numbers(), law);
+}
+
+/// A ranking or a capacity takes hundreds of runs, so the quick tests try only so many architectures.
+const QUICK: usize = 3;
+
+fn first_and_further() -> (Vec<u64>, Vec<u64>) {
+    let mut first = numbers();
+    let further = first.split_off(QUICK.min(first.len()));
+    (first, further)
+}
+
+fn holds_for(numbers: &[u64], law: fn(&Architecture) -> Outcome) {
     let check = |number| {
         let architecture = Architecture::draw(number);
         law(&architecture).err().map(|found| format!("# {number}: {found}\n{}", architecture.text()))
     };
-    let broken: Vec<String> = numbers().into_iter().filter_map(check).collect();
+    let broken: Vec<String> = numbers.iter().copied().filter_map(check).collect();
     assert!(broken.is_empty(), "{} architectures break the law:\n{}", broken.len(), broken.join("\n"));
 }
 
@@ -258,7 +272,13 @@ fn of_two_faults() {
 
 #[test]
 fn of_capacity() {
-    holds_for_all(capacity_does_not_exceed_the_bottleneck_law);
+    holds_for(&first_and_further().0, capacity_does_not_exceed_the_bottleneck_law);
+}
+
+#[test]
+#[ignore = "long"]
+fn of_capacity_in_further_architectures() {
+    holds_for(&first_and_further().1, capacity_does_not_exceed_the_bottleneck_law);
 }
 
 #[test]
@@ -269,5 +289,11 @@ fn of_bottlenecks() {
 
 #[test]
 fn of_impact() {
-    holds_for_all(impact_counts_what_a_run_shows_and_its_cures_keep_their_word);
+    holds_for(&first_and_further().0, impact_counts_what_a_run_shows_and_its_cures_keep_their_word);
+}
+
+#[test]
+#[ignore = "long"]
+fn of_impact_in_further_architectures() {
+    holds_for(&first_and_further().1, impact_counts_what_a_run_shows_and_its_cures_keep_their_word);
 }
