@@ -8,7 +8,8 @@ pub(crate) const CHECK: &[&str] = &["format", "clippy", "quick"];
 /// These run only when another task needs them.
 pub(crate) const SETUP: &[Task] = &[
     task("fetch", "downloads the crates, for tests that call cargo offline").runs("cargo fetch --locked --quiet"),
-    // With the features that the tests have, one build serves both. Suites get a copy, since cargo may replace the file.
+    // With the features that the tests have, one build serves both.
+    // Suites get a copy, since cargo may replace the file.
     task("command", "builds the command that suites test, unless FAULTLAB names one").optimised().runs(
         r#"[ "$FAULTLAB" = "$target/xtask/faultlab" ] || { "$FAULTLAB" --version; exit; }
         cargo build --locked --features proptest --bin faultlab
