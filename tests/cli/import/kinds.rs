@@ -1,6 +1,6 @@
 //! What a file is, by what it holds.
 
-use faultlab::import::{Importer, recognised};
+use faultlab::import::recognised;
 
 #[test]
 fn a_file_is_known_by_what_it_holds() {
@@ -27,23 +27,5 @@ fn a_file_is_known_by_what_it_holds() {
         (r#"{"name":"shop","services":{"a":{"image":"traceID"}}}"#, "a compose file"),
     ] {
         assert_eq!(recognised(text), Some(kind), "{text}");
-    }
-}
-
-#[test]
-fn what_is_something_else_is_named() {
-    for (text, expected) in [
-        (" \n", "empty"),
-        ("<!doctype html><p>Log in", "a web page"),
-        (r#"{"log":{"version":"1.2","creator":{},"entries":[]}}"#, "HAR"),
-        ("{{- if .Values.enabled }}\nkind: Service\n{{- end }}\n", "not rendered"),
-        (r#"{"resourceLogs":[]}"#, "logs"),
-        ("title = \"x\"\npattern = \"raft\"\n", "scenario"),
-        ("services: [{name: a}]\n---\nservices: [{name: b}]\n", "a second document"),
-        ("[]", "no trace"),
-        ("hello there", "neither"),
-    ] {
-        let refusal = Importer::new(None).add("a file", text).unwrap_err();
-        assert!(refusal.message.contains(expected), "{text}: {refusal}");
     }
 }

@@ -1,17 +1,14 @@
 //! `faultlab import`: scenarios from traces, compose files and others, as a user gets them.
+//!
+//! What single files mean is in `tests/cases/import/`. These tests need the command, or generate their input.
 
-mod calls;
-mod compose;
-mod frameworks;
-mod graphs;
+mod folders;
 mod kinds;
-mod kubernetes;
+mod large;
 mod manifests;
 mod metrics;
-mod proxies;
 mod rendering;
 mod requests;
-mod selection;
 mod traces;
 mod truth;
 
@@ -54,6 +51,12 @@ fn services_of(scenario: &str) -> String {
         .next()
         .unwrap()
         .to_owned()
+}
+
+/// Whether one run of comment lines in a scenario has all these words.
+fn mentions(scenario: &str, words: &[&str]) -> bool {
+    let unwrapped = scenario.replace("\n# ", " ");
+    unwrapped.lines().any(|line| words.iter().all(|word| line.contains(word)))
 }
 
 /// The scenario of several texts, as a table.
@@ -127,42 +130,6 @@ fn files_of_one_kind_go_together() {
     place.write("more.yml", "services:\n  stock: {scale: 9}\n  adverts: {image: acme/adverts}\n");
     let ran = place.run(&["import", "compose.yml", "more.yml", "--no-check"]).exits(code::PASSED);
     assert!(ran.out.contains("\nstock   = { instances = 9, "), "{}", ran.out);
-}
-
-/// Docker reads these too: `.env` for the variables of the file, and the files that `env_file` names for the settings of a service.
-#[test]
-fn settings_beside_a_compose_file_count() {
-    let place = Place::new();
-    let shop =
-        "image: acme/shop, scale: $SHOPS, env_file: [shop.env, {path: none.env}, {path: other.env, required: false}]";
-    place.write(
-        "compose.yml",
-        format!("services:\n  shop: {{{shop}}}\n  stock: {{image: acme/stock}}\n  mail: {{image: acme/mail}}\n"),
-    );
-    let before = place.run(&["import", "compose.yml", "--no-check"]).exits(code::PASSED).out;
-    assert!(before.contains("settings from them: none.env, shop.env."), "{before}");
-    place.write(".env", "SHOPS=3\nSTOCK=stock\n");
-    place.write("shop.env", "STOCK_URL = \"http://${STOCK}:8080\" # the only one\n");
-    let text = place.run(&["import", "compose.yml", "--no-check"]).exits(code::PASSED).out;
-    assert!(text.contains("settings from them: none.env."), "{text}");
-    let shop = text.lines().find(|line| line.starts_with("shop ")).unwrap();
-    assert!(shop.contains("instances = 3") && shop.contains("calls = [\"stock\""), "{shop}");
-}
-
-#[test]
-fn a_folder_is_read_and_what_is_skipped_is_named() {
-    let place = Place::new();
-    place.write("deploy/base/shop.yaml", fs::read(path("kubernetes.yaml")).unwrap());
-    place.write("deploy/values.yaml", "colour: blue\n");
-    place.write("deploy/README.md", "# Not read\n");
-    let ran = place.run(&["import", "deploy", "--no-check"]).exits(code::PASSED);
-    assert!(
-        ran.out.contains("[config.services.shop]") && ran.err.contains("values.yaml: this is neither"),
-        "{}",
-        ran.err
-    );
-    let said = place.run(&["import", "deploy", "--out", "deploy/base/shop.yaml"]).exits(code::BAD_INPUT).err;
-    assert!(said.contains("is an input"), "{said}");
 }
 
 /// At three times the rate, the slow stock gets more requests than its workers can answer.
@@ -240,122 +207,6 @@ fn what_cannot_be_imported_is_named_with_a_cure() {
         let (before, after) = said.split_once("\n  help: ").expect("an error and its cure");
         assert!(before.contains(message) && after.contains(help), "{said}");
     }
-}
-
-#[test]
-fn a_compose_file_brings_what_it_includes_extends_and_mounts() {
-    let place = Place::new();
-    let services = "edge: {image: nginx, volumes: ['../site:/etc/nginx/conf.d']}, inner: {image: nginx, configs: [routes]}, \
-                    shop: {extends: {file: base.yml, service: base}}";
-    let configs = "routes: {content: 'server { location / { proxy_pass http://shop; } }'}";
-    place.write(
-        "deploy/compose.yml",
-        format!("include: [data/stores.yml]\nservices: {{{services}}}\nconfigs: {{{configs}}}"),
-    );
-    place.write("deploy/base.yml", "services: {base: {image: a, scale: 3, environment: [STOCK_HOST=stock]}}");
-    place.write(
-        "deploy/data/stores.yml",
-        "include: [../compose.yml]\nservices: {db: {image: mysql}, stock: {env_file: own.env}}",
-    );
-    place.write("deploy/data/own.env", "DB_HOST=db");
-    place.write("site/default.conf", "server { location / { proxy_pass http://inner; } }");
-    let ran = place.run(&["import", "deploy/compose.yml", "--no-check"]).exits(code::PASSED);
-    let table = ran.out.parse().unwrap();
-    assert_at(&table, "config.services.edge.calls", "[{ to = 'inner', timeout = '60s' }]");
-    assert_eq!(table["config"]["services"]["inner"]["calls"][0]["to"].as_str(), Some("shop"));
-    assert_at(&table, "config.services.shop.instances", "3");
-    assert_at(&table, "config.services.stock.calls", "['db']");
-    assert!(
-        ran.err.starts_with("Imported    5 services from 1 file (Compose), and from base.yml, default.conf"),
-        "{}",
-        ran.err
-    );
-}
-
-#[test]
-fn the_file_of_a_proxy_joins_the_container_of_its_folder() {
-    let place = Place::new();
-    place.write("compose.yml", "services: {web: {build: ./pages}, admin: {image: a}, a: {image: a}, b: {image: a}}");
-    place.write("pages/nginx.conf", "server { location / { proxy_pass http://a; } }");
-    place.write("admin/conf/nginx.conf", "server { location / { proxy_pass http://b; } }");
-    let table = place.run(&["import", ".", "--no-check"]).exits(code::PASSED).out.parse().unwrap();
-    assert_at(&table, "config.services.web.calls", "[{ to = 'a', timeout = '60s' }]");
-    assert_at(&table, "config.services.admin.calls", "[{ to = 'b', timeout = '60s' }]");
-}
-
-#[test]
-fn an_override_in_a_folder_comes_last() {
-    let place = Place::new();
-    place.write("compose.yml", "services: {shop: {image: a, scale: 2}}");
-    place.write("compose.override.yml", "services: {shop: {scale: 4}}");
-    let import = |path| place.run(&["import", path, "--no-check"]).exits(code::PASSED);
-    assert_at(&import(".").out.parse().unwrap(), "config.services.shop.instances", "4");
-    assert!(import("compose.yml").err.contains("would: compose.override.yml"));
-}
-
-#[test]
-fn a_budget_without_a_floor_runs() {
-    let spec = "routes: [{isRetryable: true}], retryBudget: {retryRatio: 0.1, minRetriesPerSecond: 0}";
-    let place = Place::new();
-    place.write(
-        "a.yaml",
-        manifests::shop(&manifests::object("ServiceProfile", "stock.default.svc.cluster.local", spec)),
-    );
-    let scenario = place.run(&["import", "a.yaml", "--no-check"]).out;
-    assert!(scenario.contains(r#"budget = { share = "10%", burst = 10 }"#), "{scenario}");
-    place.write("a.toml", scenario);
-    place.run(&["run", "a.toml", "--no-files", "--set", "duration=1s"]).exits(code::PASSED);
-}
-
-#[test]
-fn nginx_loads_only_what_its_image_or_its_command_renders() {
-    for (folder, command, called) in [("templates", "", "a"), ("conf.d", "", "b"), ("conf.d", "command: envsubst", "a")]
-    {
-        let place = Place::new();
-        let edge = format!("image: nginx, volumes: ['./site:/etc/nginx/{folder}'], {command}");
-        place.write("compose.yml", format!("services: {{edge: {{{edge}}}, a: {{image: a}}, b: {{image: a}}}}"));
-        place.write("site/default.conf.template", "server { location / { proxy_pass http://a; } }");
-        place.write("site/default.conf", "server { location / { proxy_pass http://b; } }");
-        let table = place.run(&["import", ".", "--no-check"]).exits(code::PASSED).out.parse().unwrap();
-        assert_at(&table, "config.services.edge.calls", &format!("[{{ to = '{called}', timeout = '60s' }}]"));
-    }
-}
-
-#[test]
-fn a_file_that_is_not_text_is_refused_wherever_it_is_met() {
-    for file in ["shop/nginx.conf", "shop/.env", "shop/web.env"] {
-        let place = Place::new();
-        place.write("shop/compose.yml", "services:\n  web: {image: acme/web, env_file: web.env}\n");
-        place.write(file, b"\n# Gr\xf6\xdfe\n");
-        let said = place.run(&["import", "shop", "--no-check"]).exits(code::BAD_INPUT).err;
-        assert!(said.contains(&format!("{file}:2: this is not UTF-8 text")), "{said}");
-    }
-}
-
-#[test]
-fn a_mounted_file_that_is_not_text_is_refused_unless_it_is_a_program() {
-    let place = Place::new();
-    let command = "sh -c '/app/start && java -jar /app/web.jar -c /app/settings'";
-    place.write(
-        "compose.yml",
-        format!("services:\n  web: {{image: a, volumes: ['./app:/app'], command: \"{command}\"}}"),
-    );
-    place.write("app/start", b"\x7fELF\0\xff");
-    place.write("app/web.jar", b"PK\x03\x04\0\xff");
-    place.write("app/settings", "# Größe\n");
-    place.run(&["import", "compose.yml", "--no-check"]).exits(code::PASSED);
-    place.write("app/settings", b"\n# Gr\xf6\xdfe\n");
-    let said = place.run(&["import", "compose.yml", "--no-check"]).exits(code::BAD_INPUT).err;
-    assert!(said.contains("settings:2: this is not UTF-8 text"), "{said}");
-}
-
-#[test]
-fn properties_are_read_in_the_encoding_of_java() {
-    let place = Place::new();
-    let text = b"# N\xfacleos\nspring.application.name=shop\nserver.tomcat.threads.max=17\n";
-    place.write("shop/application.properties", text);
-    let scenario = place.run(&["import", "shop", "--no-check"]).exits(code::PASSED).out;
-    assert!(scenario.contains("workers = 17"), "{scenario}");
 }
 
 #[test]

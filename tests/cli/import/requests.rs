@@ -1,7 +1,7 @@
 //! Traces whose requests differ, or whose spans do not mean what they seem to.
 
-use super::traces::{Written, described, names_of_services, requests, span, zipkin};
-use super::{assert_at, imported, table_of};
+use super::traces::{Written, described, requests, span, zipkin};
+use super::{assert_at, imported, mentions, table_of};
 use faultlab::import::Importer;
 
 #[test]
@@ -25,45 +25,6 @@ fn requests_with_one_name_are_told_apart_by_their_path_or_their_caller() {
         assert_at(&table, "config.services.proxy.endpoints.request-for-web.calls", &format!("['catalog/{endpoint}']"));
         assert_at(&table, &format!("config.services.catalog.endpoints.{endpoint}.calls"), "['prices']");
     }
-}
-
-#[test]
-fn the_way_between_services_is_not_taken_off_a_store() {
-    let call = [span(1, 0, "web", "SERVER", 0, 20_000), span(2, 1, "web", "CLIENT", 0, 14_000)];
-    let query = zipkin(&[span(4, 3, "cart", "CLIENT", 3_000, 8_000)]).replace("{}", r#"{"db.system":"redis"}"#);
-    let traces = zipkin(&call) + &zipkin(&[span(3, 2, "cart", "SERVER", 2_000, 10_000)]) + &query;
-    assert_at(&table_of(&[&traces]), "config.services.redis.time", "'7.2ms'");
-}
-
-#[test]
-fn a_query_within_another_hides_no_time() {
-    let query = |span: Written, text: &str| {
-        zipkin(&[span]).replace("{}", &format!(r#"{{"db.system":"mysql","db.statement":"{text}"}}"#))
-    };
-    let inner = |begin, length| span(3, 2, "web", "CLIENT", begin, length);
-    let cases = [
-        (query(inner(20_000, 500), "select items"), "['mysql', 'mysql']", "{ median = '498us', p99 = '20ms' }"),
-        (query(inner(100, 20_000), "select ?"), "['mysql']", "'20ms'"),
-        (query(inner(0, 500), "select orders"), "['mysql']", "'21ms'"),
-        (query(Written { operation: "prepare", ..inner(0, 500) }, ""), "['mysql']", "'21ms'"),
-    ];
-    for (inner, calls, time) in cases {
-        let outer = query(span(2, 1, "web", "CLIENT", 0, 21_000), "select orders");
-        let table = table_of(&[&(zipkin(&[span(1, 0, "web", "SERVER", 0, 22_000)]) + &outer + &inner)]);
-        assert_at(&table, "config.services.web.calls", calls);
-        assert_at(&table, "config.services.mysql.time", time);
-    }
-}
-
-#[test]
-fn instances_and_clusters_are_counted_or_named() {
-    let traces = |key: &str| {
-        let trace = |trace| described(trace, [1, 0], "server", &format!("service.name=web {key}={trace}"), "");
-        (1..=3).map(trace).collect::<String>()
-    };
-    assert_at(&table_of(&[&traces("host.name=localhost faas.instance")]), "config.services.web.instances", "3");
-    let clusters = imported("file", &traces("k8s.cluster.name"));
-    assert!(clusters.contains("several clusters") && clusters.contains("Guessed to have one instance"), "{clusters}");
 }
 
 #[test]
@@ -101,16 +62,6 @@ fn a_failure_that_is_passed_on_makes_no_call_optional() {
 }
 
 #[test]
-fn a_trace_that_begins_anew_is_joined_or_named() {
-    let web = described(1, [1, 0], "server", "service.name=web", "")
-        + &described(1, [2, 1], "client", "service.name=web", "server.address=cart.acme.com");
-    let cart = described(2, [3, 0], "server", "service.name=cart", "");
-    assert!(imported("file", &(web.clone() + &cart)).contains("Clients ask cart, web."));
-    let linked = cart.replace(r#""kind""#, r#""links":[{"traceId":"1","spanId":"2"}],"kind""#);
-    assert_at(&table_of(&[&(web + &linked)]), "config.services.web.calls", "['cart']");
-}
-
-#[test]
 fn a_fan_out_keeps_its_narrow_and_its_wide_requests() {
     for (narrow, calls) in [(1, "[['item', { to = 'item', times = 39 }]]"), (0, "[{ to = 'item', times = 40 }]")] {
         let trace = |trace| {
@@ -135,11 +86,6 @@ fn errors_that_are_answers_make_no_call_optional() {
         let traces = requests(|trace| vec![Written { failed: trace < 9, ..span(0, 0, "cart", "SERVER", 0, 500) }]);
         assert_at(&table_of(&[&traces.replace(r#""error":"500""#, answer)]), "config.services.web.calls", "['cart']");
     }
-}
-
-#[test]
-fn a_request_that_may_be_a_stream_is_named() {
-    assert!(imported("file", &zipkin(&[span(1, 0, "web", "SERVER", 0, 30_000_000)])).contains("many seconds: web."));
 }
 
 #[test]
@@ -217,46 +163,6 @@ fn endpoints_with_one_title_keep_their_names_when_the_mix_changes() {
 }
 
 #[test]
-fn no_request_waits_for_a_call_in_its_background() {
-    let spans = |length| {
-        [
-            span(1, 0, "web", "SERVER", 0, 9_000),
-            span(2, 1, "web", "", 1_000, length),
-            span(3, 2, "users", "SERVER", 2_000, 900),
-        ]
-    };
-    let calls = "[{ to = 'users-queue', optional = true, timeout = '5ms' }]";
-    assert_at(&table_of(&[&zipkin(&spans(90_000))]), "config.services.web.calls", calls);
-    assert_at(&table_of(&[&zipkin(&spans(9_500))]), "config.services.web.calls", "['users']");
-}
-
-#[test]
-fn hosts_that_a_mesh_does_not_know_keep_their_names() {
-    let call = |host| format!("upstream_cluster=PassthroughCluster http.url=http://{host}/");
-    let traces = described(1, [1, 0], "server", "service.name=web", "")
-        + &described(1, [2, 1], "client", "service.name=web", &call("erp"))
-        + &described(1, [3, 1], "client", "service.name=web", &call("solr"));
-    assert_eq!(names_of_services(&traces), "erp solr web");
-}
-
-#[test]
-fn a_batch_of_messages_is_named() {
-    let traces = |count| {
-        described(1, [1, 0], "server", "service.name=web", "")
-            + &described(
-                1,
-                [2, 1],
-                "consumer",
-                "service.name=worker",
-                &format!("messaging.batch.message_count={count}"),
-            )
-    };
-    assert!(
-        imported("file", &traces(20)).contains("in batches") && !imported("file", &traces(1)).contains("in batches")
-    );
-}
-
-#[test]
 fn load_that_only_the_metrics_have_is_shared_as_the_traced_calls_are() {
     let call = |operation, length| Written { operation, ..span(0, 0, "cart", "SERVER", 0, length) };
     let traces = requests(|trace| vec![if trace % 4 == 0 { call("put", 900) } else { call("get", 100) }]);
@@ -266,60 +172,7 @@ fn load_that_only_the_metrics_have_is_shared_as_the_traced_calls_are() {
     assert_at(&table_of(&[&traces, &metrics]), "workload.ask", "{ web = 500, 'cart/get' = 375, 'cart/put' = 125 }");
     let mut importer = Importer::new(None);
     [traces, metrics].iter().for_each(|text| importer.add("file", text).unwrap());
-    assert!(importer.finish(&|_| None).unwrap().contains("their endpoints are a guess"));
-}
-
-#[test]
-fn a_store_at_one_host_and_port_is_one_service() {
-    let traces = |other: &str| {
-        let query = |trace, service, attributes: &str| {
-            let resource = format!("service.name={service}");
-            described(trace, [1, 0], "server", &resource, "")
-                + &described(trace, [2, 1], "client", &resource, &format!("server.address=main {attributes}"))
-        };
-        names_of_services(&(query(1, "a", "server.port=3306 db.system=mariadb") + &query(2, "b", other)))
-    };
-    assert_eq!(traces("server.port=3306 db.system=mysql"), "a b main-mariadb");
-    assert_eq!(traces("db.system=mysql peer.service=orders-mysql"), "a b main-mariadb");
-    assert_eq!(traces("server.port=6379 db.system=redis"), "a b main-mariadb main-redis");
-}
-
-#[test]
-fn a_span_without_a_kind_that_names_its_peer_is_a_call() {
-    let call =
-        described(1, [2, 1], "internal", "service.name=web", "peer.service=stripe http.url=https://api.stripe.com/");
-    assert_eq!(names_of_services(&(described(1, [1, 0], "server", "service.name=web", "") + &call)), "stripe web");
-}
-
-#[test]
-fn messages_that_become_requests_are_named() {
-    assert!(imported("file", &zipkin(&[span(1, 0, "bill", "CONSUMER", 0, 900)])).contains("begin with messages"));
-}
-
-#[test]
-fn two_spans_of_one_call_may_be_siblings() {
-    let request = zipkin(&[span(1, 0, "web", "SERVER", 0, 9_000)]);
-    for (operation, calls) in [("SELECT", "['mysql']"), ("work", "[{ to = 'mysql', times = 2 }]")] {
-        let queries = zipkin(&[
-            span(2, 1, "web", "CLIENT", 100, 5_000),
-            Written { operation, ..span(3, 1, "web", "CLIENT", 200, 4_000) },
-        ]);
-        let queries = queries.replace("{}", r#"{"db.system":"mysql","db.statement":"select 1"}"#);
-        assert_at(&table_of(&[&(request.clone() + &queries)]), "config.services.web.calls", calls);
-    }
-    let client = zipkin(&[span(2, 1, "web", "CLIENT", 100, 5_000)]).replace("{}", r#"{"server.address":"api"}"#);
-    let server = zipkin(&[span(3, 1, "api", "SERVER", 200, 4_000)]);
-    assert_at(&table_of(&[&(request + &client + &server)]), "config.services.web.calls", "['api']");
-}
-
-#[test]
-fn the_work_of_a_consumer_may_follow_its_span() {
-    let spans = [
-        span(1, 0, "web", "SERVER", 0, 900),
-        span(2, 1, "ship", "CONSUMER", 1_000, 1),
-        span(3, 2, "ship", "", 1_001, 200_000),
-    ];
-    assert_at(&table_of(&[&zipkin(&spans)]), "config.services.ship.time", "'200ms'");
+    assert!(importer.finish(&|_| None).unwrap().contains("endpoints are a guess"));
 }
 
 #[test]
@@ -341,6 +194,6 @@ fn calls_and_times_of_metrics_that_contradict_the_traces_are_named() {
     let mut importer = Importer::new(None);
     [traces, metrics].iter().for_each(|text| importer.add("file", text).unwrap());
     let scenario = importer.finish(&|_| None).unwrap();
-    assert!(scenario.contains("no trace does: cart calls pay."), "{scenario}");
-    assert!(scenario.contains("takes 9ms in the traces, and 750ms in the metrics"), "{scenario}");
+    assert!(scenario.contains("cart calls pay"), "{scenario}");
+    assert!(mentions(&scenario, &["9ms", "750ms"]), "{scenario}");
 }

@@ -1,0 +1,9 @@
+services:
+  a:
+    image: x
+    depends_on: [
+      b,
+    ]
+  b: {
+    image: mongo
+  }

@@ -1,0 +1,1 @@
+services: {shop: {image: a, depends_on: [lb]}, lb: {image: haproxy}, postgres: {image: postgres}}

@@ -1,0 +1,1 @@
+services: {shop: {image: a, env_file: [a.env, b.env]}, one: {image: a}, two: {image: a}}

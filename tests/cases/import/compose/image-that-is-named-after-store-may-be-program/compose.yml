@@ -1,0 +1,1 @@
+services: { ingest: {image: acme/kafka-ingest, environment: ['AUTH_URL=http://auth']}, auth: {image: a} }

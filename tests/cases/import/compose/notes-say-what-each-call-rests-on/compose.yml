@@ -1,0 +1,1 @@
+services: { web: {environment: [CART_HOST=cart]}, cart: {links: [db]}, cart-redis: {image: redis}, db: {image: mysql} }

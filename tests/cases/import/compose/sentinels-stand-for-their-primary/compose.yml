@@ -1,0 +1,1 @@
+services: { shop: {image: a, environment: ['SPRING_DATA_REDIS_SENTINEL_NODES=sentinel1:26379,sentinel2:26379']}, lone: {image: bitnami/redis-sentinel}, other: {image: redis}, cache: {image: redis}, sentinel1: &it {image: redis, command: sentinel monitor m cache 6379}, sentinel2: *it }

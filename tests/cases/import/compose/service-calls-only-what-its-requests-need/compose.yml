@@ -1,0 +1,1 @@
+services: { cart: {image: a, environment: [STOCK_HOST=stock]}, stock: {image: a, ports: ['81:80']}, web: {image: a}, eureka: {build: .}, redis: {image: redis}, kafka1: {build: .}, kafka2: {build: .}, wait-list: {build: .}, shop: {image: a, env_file: [all.env, later.env]} }

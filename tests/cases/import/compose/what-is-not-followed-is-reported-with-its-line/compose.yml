@@ -1,0 +1,7 @@
+services:
+  web:
+    image: a
+    user: me
+    scale: $MANY
+    cpus: half
+    mem_limit: 1g

@@ -1,0 +1,3 @@
+services:
+  crawler-job: {image: a, depends_on: [shop]}
+  shop: {image: a, ports: ['80:80']}

@@ -1,0 +1,1 @@
+services: {shop: {build: ./shop}, two: {build: ./shop}, other: {build: {context: ./shop, target: b}}}

@@ -1,0 +1,3 @@
+Name: shop
+Port: 80
+Redis: {Host: cache}

@@ -1,0 +1,1 @@
+services: {one: {build: ./shop, image: it}, two: {image: it}}

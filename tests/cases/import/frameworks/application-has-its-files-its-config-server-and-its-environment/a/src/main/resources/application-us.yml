@@ -1,0 +1,1 @@
+spring.redis.host: cache

@@ -1,0 +1,2 @@
+server.port: 81
+supplier.url: http://localhost:82

@@ -1,0 +1,2 @@
+Name: users
+ListenOn: 0.0.0.0:9002

@@ -1,0 +1,1 @@
+services: {shop: {image: a, command: -f etc/b.yaml}}

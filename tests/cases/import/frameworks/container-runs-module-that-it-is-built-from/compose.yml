@@ -1,0 +1,1 @@
+services: {shop: {build: ./new}}

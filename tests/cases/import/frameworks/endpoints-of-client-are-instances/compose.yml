@@ -1,0 +1,1 @@
+services: {api: {build: ./api}, user1: {build: ./user}, user2: {build: ./user}}

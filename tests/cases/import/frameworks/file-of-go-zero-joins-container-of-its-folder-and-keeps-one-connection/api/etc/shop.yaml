@@ -1,0 +1,3 @@
+Name: shop-api
+Port: 80
+UserRpc: {Endpoints: ['user:81']}

@@ -1,0 +1,1 @@
+services: {api: {build: ./api}, user: {build: ./user/rpc, scale: 3}}

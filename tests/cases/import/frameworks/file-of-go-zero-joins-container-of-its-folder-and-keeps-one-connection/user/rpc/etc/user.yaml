@@ -1,0 +1,2 @@
+Name: user.rpc
+ListenOn: :81

@@ -1,0 +1,1 @@
+server.tomcat.threads.max: 12

@@ -1,0 +1,1 @@
+services: {nginx: {build: ./nginx}, a: {image: a}, b: {image: a}}

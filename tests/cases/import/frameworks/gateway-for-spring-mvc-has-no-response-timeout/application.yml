@@ -1,0 +1,1 @@
+spring.cloud.gateway.mvc.routes: [{id: a, uri: 'http://a', metadata: {response-timeout: 200}}]

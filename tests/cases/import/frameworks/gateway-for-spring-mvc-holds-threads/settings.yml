@@ -1,0 +1,2 @@
+spring.application.name: edge
+spring.cloud.gateway.mvc.routes: [{uri: 'lb://a', filters: [Retry=3]}]

@@ -1,0 +1,2 @@
+spring.cloud.gateway.routes:
+- uri: lb://a

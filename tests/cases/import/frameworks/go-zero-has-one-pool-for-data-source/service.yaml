@@ -1,0 +1,4 @@
+Name: shop
+ListenOn: :80
+DataSource: 'a@tcp(db:3306)/x'
+ReadSource: 'a@tcp(db:3306)/x'

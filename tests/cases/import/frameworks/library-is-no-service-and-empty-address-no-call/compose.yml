@@ -1,0 +1,1 @@
+services: {shop: {build: ./shop}, stock: {image: a}}

@@ -1,0 +1,3 @@
+Name: shop
+Port: 2
+In: {Brokers: [kafka], Group: g}

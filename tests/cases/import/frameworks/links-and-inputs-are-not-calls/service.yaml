@@ -1,0 +1,3 @@
+Name: a
+Port: 1
+Out: {Addrs: [kafka], Topic: t}

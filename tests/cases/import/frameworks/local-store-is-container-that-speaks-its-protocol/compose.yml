@@ -1,0 +1,1 @@
+services: {shop: {image: a}, events: {image: redpandadata/redpanda, ports: ['19092:19092']}}

@@ -1,0 +1,3 @@
+services:
+  a: {image: a, volumes: ['./my.yml:/application.yml']}
+  b: {image: b}

@@ -1,0 +1,1 @@
+services: {shop: {image: a, volumes: ['./prod.yaml:/etc/shop.yaml']}}

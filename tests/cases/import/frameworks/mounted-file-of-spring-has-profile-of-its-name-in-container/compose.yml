@@ -1,0 +1,1 @@
+services: {shop: {image: a, volumes: ['./deploy/application-prod.yml:/application-eu.yml']}}

@@ -1,0 +1,1 @@
+services: {edge: {image: nginx}, shop: {image: a, scale: 3}}

@@ -1,0 +1,1 @@
+services: {shop: {image: a/shop, command: '--spring.datasource.url=jdbc:postgresql://new/x', environment: {SPRING_DATASOURCE_URL: 'jdbc:postgresql://old/x'}}, old: {image: postgres}, new: {image: postgres}}

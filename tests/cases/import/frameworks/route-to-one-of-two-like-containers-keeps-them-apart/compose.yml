@@ -1,0 +1,1 @@
+services: {shop1: {build: shop}, shop2: {build: shop}, lb: {image: nginx}}

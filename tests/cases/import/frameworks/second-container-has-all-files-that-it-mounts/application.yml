@@ -1,0 +1,3 @@
+spring:
+  application: {name: shop}
+server.tomcat.threads.max: 7

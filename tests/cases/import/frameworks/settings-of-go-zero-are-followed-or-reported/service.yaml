@@ -1,0 +1,2 @@
+Name: shop
+Port: 80

@@ -1,0 +1,1 @@
+services: {shop: {image: a, environment: [THREADS]}}

@@ -1,0 +1,4 @@
+services:
+- name: a
+  script:
+  - call: b

@@ -1,0 +1,6 @@
+---
+{apiVersion: v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 2, template: {metadata: {annotations: {sidecar.istio.io/inject: 'true'}, labels: {app: a}}, spec: {containers: [{name: it, image: a, }]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {selector: {app: a}, ports: [{port: 80}]}}
+---
+{apiVersion: v1, kind: Namespace, metadata: {name: default}, spec: {}}

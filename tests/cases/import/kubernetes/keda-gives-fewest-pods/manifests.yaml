@@ -1,0 +1,6 @@
+---
+{apiVersion: v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: it, image: a, }]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+---
+{apiVersion: v1, kind: ScaledObject, metadata: {name: it}, spec: {scaleTargetRef: {name: web}, minReplicaCount: 5, triggers: [{type: cron}]}}

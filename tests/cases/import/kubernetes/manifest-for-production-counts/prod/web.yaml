@@ -1,0 +1,4 @@
+---
+{apiVersion: v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 8, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: it, image: a, }]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}

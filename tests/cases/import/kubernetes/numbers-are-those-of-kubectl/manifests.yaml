@@ -1,0 +1,4 @@
+---
+{apiVersion: v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 010, template: {metadata: {labels: {app: a}}, spec: {containers: [{name: it, image: a, }]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {selector: {app: a}, ports: [{port: 80}]}}

@@ -1,0 +1,8 @@
+---
+{apiVersion: v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, template: {metadata: {annotations: {linkerd.io/inject: enabled}, labels: {app: web}}, spec: {containers: [{name: it, image: a, args: ['http://stock', 'db:5432']}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+---
+{apiVersion: v1, kind: Deployment, metadata: {name: stock}, spec: {replicas: 2, template: {metadata: {annotations: {linkerd.io/inject: enabled}, labels: {app: stock}}, spec: {containers: [{name: it, image: a, }]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: stock}, spec: {selector: {app: stock}, ports: [{port: 80}]}}

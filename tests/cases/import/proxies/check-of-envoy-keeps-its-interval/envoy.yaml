@@ -1,0 +1,1 @@
+staticResources: {listeners: [{filterChains: [{filters: [{typedConfig: {routeConfig: {virtualHosts: [{routes: [{match: {prefix: /}, route: {cluster: a}}]}]}}}]}]}], clusters: [{name: a, health_checks: [{interval: 2s, timeout: 5s}]}]}

@@ -1,0 +1,1 @@
+staticResources: {listeners: [{filterChains: [{filters: [{typedConfig: {routeConfig: {virtualHosts: [{routes: [{match: {prefix: /a}, route: {cluster: a}}, {match: {prefix: /b}, route: {cluster: b}}]}]}}}]}]}], clusters: [{name: a, hosts: [{socketAddress: {address: 10.0.0.1, portValue: 80}}]}, {name: b, hosts: [{socketAddress: {address: 10.0.0.1, portValue: 81}}]}]}

@@ -1,0 +1,1 @@
+staticResources: {listeners: [{filterChains: [{filters: [{typedConfig: {routeConfig: {virtualHosts: [{routes: [{match: {path: /x}, route: {cluster: a, timeout: 0s}}, {match: {prefix: /api}, route: {cluster: a}}]}]}}}]}]}], clusters: [{name: a, }]}

@@ -1,0 +1,1 @@
+services: {edge: {image: nginx, environment: {HOST: shop}}, shop: {image: a, scale: 3}}

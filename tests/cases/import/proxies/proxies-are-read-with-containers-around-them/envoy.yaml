@@ -1,0 +1,1 @@
+staticResources: {listeners: [{filterChains: [{filters: [{typedConfig: {routeConfig: {virtualHosts: [{routes: [{route: {cluster: a}}]}]}}}]}]}], clusters: [{name: a, type: LOGICAL_DNS, hosts: [{socketAddress: {address: a}}]}]}

@@ -1,0 +1,1 @@
+staticResources: {listeners: [{filterChains: [{filters: [{typedConfig: {httpFilters: [{name: ext_authz, config: {grpcService: {envoyGrpc: {clusterName: a}}}}], routeConfig: {virtualHosts: [{routes: [{route: {cluster: b}}]}]}}}]}]}], clusters: [{name: a, }]}

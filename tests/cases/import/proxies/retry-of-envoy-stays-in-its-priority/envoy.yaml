@@ -1,0 +1,1 @@
+staticResources: {listeners: [{filterChains: [{filters: [{typedConfig: {routeConfig: {virtualHosts: [{routes: [{match: {prefix: /}, route: {cluster: a, retryPolicy: {retryOn: connect-failure, retryHostPredicate: [{name: previous_hosts}]}}}]}]}}}]}]}], clusters: [{name: a, loadAssignment: {endpoints: [{lbEndpoints: [{}]}, {priority: 0, lbEndpoints: [{}]}]}}]}

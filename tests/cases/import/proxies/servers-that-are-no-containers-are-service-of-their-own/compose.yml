@@ -1,0 +1,1 @@
+services: {lb: {image: nginx}, api: {image: a}}
