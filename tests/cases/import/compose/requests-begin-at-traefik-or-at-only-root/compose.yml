@@ -1,1 +1,1 @@
-services: { shop: {image: traefik}, cart: {expose: [80], labels: [traefik.enable=true]} }
+services: { shop: {image: a, links: [cart]}, cart: {expose: [80], labels: [traefik.enable=true]} }

@@ -7,4 +7,4 @@
 ---
 {apiVersion: v1, kind: Service, metadata: {name: stock}, spec: {selector: {app: stock}, ports: [{port: 80}]}}
 ---
-{apiVersion: v1, kind: VirtualService, metadata: {name: it}, spec: {hosts: [stock], http: [{route: [{destination: {host: stock}}], retries: {attempts: 3, retryOn: 5xx}}]}}
+{apiVersion: v1, kind: VirtualService, metadata: {name: it}, spec: {hosts: [stock], http: [{route: [{destination: {host: stock}}], retries: {attempts: 0}}]}}

@@ -1,1 +1,1 @@
-services: {shop: {image: a, volumes: ['./deploy/application-prod.yml:/application-eu.yml']}}
+services: {shop: {image: a, volumes: ['./deploy/application-prod.yml:/config/application.yml']}}
