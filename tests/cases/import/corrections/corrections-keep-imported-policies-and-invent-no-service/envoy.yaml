@@ -1,0 +1,1 @@
+static_resources: {listeners: [{filter_chains: [{filters: [{typed_config: {route_config: {virtual_hosts: [{routes: [{route: {cluster: a, timeout: 2s}}, {route: {cluster: b, timeout: 0.3s}}]}]}}}]}]}]}
