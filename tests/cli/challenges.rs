@@ -2,8 +2,9 @@
 
 use super::support::{Place, code};
 use faultlab::patterns::ALL;
-use faultlab_api::challenge::{Challenge, Grade};
-use faultlab_api::{Simulator, changes};
+use faultlab_ops::api::Simulator;
+use faultlab_ops::api::challenge::{Challenge, Grade};
+use faultlab_ops::changes;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::{Path, PathBuf};

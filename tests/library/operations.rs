@@ -6,7 +6,7 @@ use faultlab::engine::Span;
 use faultlab::ops::{self, Cancellation, Control, Error, Limits, Loaded, Progress, Source};
 use faultlab::patterns;
 use faultlab::sim::End;
-use faultlab_api::Simulator;
+use faultlab_ops::api::Simulator;
 use serde_json::{Value, json};
 use std::ops::ControlFlow;
 use std::sync::mpsc;

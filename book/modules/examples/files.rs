@@ -3,5 +3,5 @@
 /// Answers a request about a user's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn serve() {
-    faultlab_modules::serve(|request, _| faultlab_api::files::answer(request));
+    faultlab_modules::serve(|request, _| faultlab_ops::api::files::answer(request));
 }

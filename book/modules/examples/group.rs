@@ -1,7 +1,7 @@
 //! The module of one group of patterns. A feature of the facade selects the group.
 
 use faultlab::patterns;
-use faultlab_api::Simulator;
+use faultlab_ops::api::Simulator;
 
 /// Answers a request about a scenario or a study.
 #[unsafe(no_mangle)]

@@ -1,7 +1,6 @@
 //! The module of the lessons' pages. The reader's answers are JavaScript, which the host runs. `book/web/lesson/lab.js` is the other side.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use faultlab_api::Progress;
 use faultlab_lessons::Lesson;
 use faultlab_lessons::bridge::{self, Connection, Program, Source, Stopped};
 use faultlab_lessons::checks::Failure;
@@ -10,6 +9,7 @@ use faultlab_lessons::job::Showing;
 use faultlab_lessons::language::Language;
 use faultlab_lessons::part::YOURS;
 use faultlab_lessons::syllabus::Check;
+use faultlab_ops::api::Progress;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

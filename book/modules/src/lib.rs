@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 
 /// Answers a request. It reports its progress to the second argument, which says whether to go on.
-pub type Handler = fn(&str, faultlab_api::Progress<'_>) -> String;
+pub type Handler = fn(&str, faultlab_ops::api::Progress<'_>) -> String;
 
 /// What a text for the host is.
 #[repr(u32)]

@@ -1,4 +1,4 @@
-// What the simulator takes and gives. `crates/api` is the other side.
+// What the simulator takes and gives. `crates/ops/src/api` is the other side.
 
 /**
  * @typedef {{ version: string, groups: Record<string, string>, modules: Record<string, string> }} Site

@@ -58,7 +58,7 @@ impl<'a> Ready<'a> {
             None => scenario.states(options, extent.states, RecordId(u64::MAX)),
         };
         let mut summary = super::text::summary(report).for_explorer(report);
-        faultlab_api::results::run::explain(&mut summary, scenario, report);
+        faultlab_ops::api::results::run::explain(&mut summary, scenario, report);
         if let Some(blame) = super::text::first_blame(scenario, report) {
             summary["blame"] = blame.into();
         }

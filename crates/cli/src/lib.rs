@@ -57,8 +57,8 @@ mod text;
 mod verify;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use faultlab_api::json;
 use faultlab_check::Verdict;
+use faultlab_ops::api::json;
 use files::changes::WithChanges;
 use output::{Failure, Report as _};
 use std::process::ExitCode;

@@ -17,6 +17,8 @@
 //! No operation prints, writes a file or looks at a clock. To limit its time, cancel the token from another thread. `sweep`, `shrink` and
 //! `check` can also be ended by the callback, and then return what they have found. Results do not depend on the number of threads.
 
+#[cfg(feature = "api")]
+pub mod api;
 pub mod capacity;
 pub mod changes;
 pub mod check;

@@ -69,7 +69,7 @@ function ofImpact() {
   const names = cures.filter(({ text }) => /^(?:an?|another|more|pools|time to) [a-z ,]+$/.test(text));
   // Most notes get their value by `replace`, and not by `format!`.
   const sentences = [...cures, ...notes].filter(({ text }) => /^[A-Z].*\.$/.test(text)).map(({ text }) => ({ text: text.replace('{}', '{0}') }));
-  const ofLimits = stringsIn(['crates/api/src/results/limit.rs']).flatMap(({ text }) => text.trim().split(/(?<=\.) /)).filter((text) => text.endsWith('.'));
+  const ofLimits = stringsIn(['crates/ops/src/api/results/limit.rs']).flatMap(({ text }) => text.trim().split(/(?<=\.) /)).filter((text) => text.endsWith('.'));
   sentences.push(...[...new Set(ofLimits)].map((text) => ({ text })));
   const file = 'simulator/impact';
   return [{ texts: names, file, context: 'script' }, { texts: longestFirst(sentences), file, context: 'narration', topic: 'narration of impact' }];

@@ -1,6 +1,6 @@
 //! `faultlab cap`: the same clients and the same partition for several stores.
 //!
-//! The experiment is in `faultlab_api::cap`. Here `table`, `picture` and `page` show it, and `study` compares it with the theory.
+//! The experiment is in `faultlab_ops::api::cap`. Here `table`, `picture` and `page` show it, and `study` compares it with the theory.
 
 mod page;
 mod picture;
@@ -13,9 +13,9 @@ use super::explorer::{self, Ready};
 use super::files::Batch;
 use super::output::{self, Failure};
 use super::{Exit, Result, catalogue};
-use faultlab_api::cap::{Experiment, OpOutcome, Run, STORES, Store, TRACED};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
+use faultlab_ops::api::cap::{Experiment, OpOutcome, Run, STORES, Store, TRACED};
 use std::path::{Path, PathBuf};
 
 /// Compare what stores give up in a network partition

@@ -1,7 +1,7 @@
 //! The page: the picture, the numbers, and links to the scenario and the run of each store. It needs no script and no other file.
 
 use super::table::{COLUMNS, cells};
-use faultlab_api::cap::{Experiment, OpOutcome, Run, Store, give_up};
+use faultlab_ops::api::cap::{Experiment, OpOutcome, Run, Store, give_up};
 
 pub(super) fn html(it: &Experiment, runs: &[Run], picture: &str) -> String {
     let row = |run: &Run| {

@@ -1,8 +1,8 @@
 //! The picture: a panel for each store, a row for each client, and a mark for each operation.
 
 use super::table::millis;
-use faultlab_api::cap::{Availability, Experiment, Mark, OpOutcome, Run, latencies};
 use faultlab_core::engine::Span;
+use faultlab_ops::api::cap::{Availability, Experiment, Mark, OpOutcome, Run, latencies};
 use std::fmt::Write as _;
 
 const WIDTH: u64 = 1_100;

@@ -1,7 +1,9 @@
 //! What the theory says about a consistent and an available store, for `faultlab reproduce cap`.
 
-use faultlab_api::cap::{Availability, CRDT, Experiment, LOCAL, OpOutcome, RAFT, Request, Run, Store, anti_entropy};
 use faultlab_core::engine::Span;
+use faultlab_ops::api::cap::{
+    Availability, CRDT, Experiment, LOCAL, OpOutcome, RAFT, Request, Run, Store, anti_entropy,
+};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
 /// It belongs to no single pattern.

@@ -1,8 +1,8 @@
 //! The results in numbers, for a terminal and as JSON.
 
 use crate::output::{BOLD, DIM, styled};
-use faultlab_api::cap::{Availability, Experiment, OpOutcome, Run, give_up, latencies};
 use faultlab_core::engine::Span;
+use faultlab_ops::api::cap::{Availability, Experiment, OpOutcome, Run, give_up, latencies};
 use serde_json::json;
 use std::fmt::Write as _;
 

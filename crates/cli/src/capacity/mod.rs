@@ -5,9 +5,9 @@ pub(super) mod report;
 
 use super::files::{self, Batch};
 use super::{Result, json, numbers, output, programs, progress};
-use faultlab_api::results;
 use faultlab_core::engine::Rate;
 use faultlab_ops as ops;
+use faultlab_ops::api::results;
 use std::path::PathBuf;
 
 /// Find the highest rate at which a scenario meets its objective

@@ -6,8 +6,8 @@ mod screens;
 
 use super::output::{self, Failure};
 use super::{Exit, catalogue, files};
-use faultlab_api::challenge::{Challenge, Grade};
-use faultlab_api::json;
+use faultlab_ops::api::challenge::{Challenge, Grade};
+use faultlab_ops::api::json;
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{MOST_BYTES, ScenarioError, help_for};
 use std::fs::{self, File};

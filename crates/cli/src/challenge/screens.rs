@@ -3,7 +3,7 @@
 use super::Entry;
 use crate::layout::{FACT, columns, fact, first_hints, one_line, wrapped};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
-use faultlab_api::challenge::{Brief, Goal, Grade, Outcome};
+use faultlab_ops::api::challenge::{Brief, Goal, Grade, Outcome};
 use faultlab_render::text::Dictionary;
 use std::fmt::Write as _;
 

@@ -10,9 +10,9 @@ pub(super) mod words;
 use super::files::{self, Batch};
 use super::layout::wrapped;
 use super::{Result, explorer, json, numbers, output, progress, text};
-use faultlab_api::results;
 use faultlab_check::Verdict;
 use faultlab_core::engine::{Share, Span};
+use faultlab_ops::api::results;
 use faultlab_ops::impact::{self, Ranking};
 use std::path::{Path, PathBuf};
 

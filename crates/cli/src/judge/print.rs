@@ -46,7 +46,7 @@ pub(crate) fn summary(path: &Path, assessment: &Assessment) -> String {
 
 /// The same as a line of JSON.
 pub(super) fn json(path: &Path, assessment: &Assessment, request: &Request) -> String {
-    faultlab_api::results::judge::json(&path.display().to_string(), assessment, request).to_string() + "\n"
+    faultlab_ops::api::results::judge::json(&path.display().to_string(), assessment, request).to_string() + "\n"
 }
 
 /// The verdicts of several files.

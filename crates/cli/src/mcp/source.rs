@@ -51,7 +51,7 @@ fn kept(name: &str) -> Option<String> {
 
 /// The limits of the playground, so that a link gives the same run, but with all cores.
 pub(super) fn limits() -> Limits {
-    let mut limits = faultlab_api::Limits::default().of_operations();
+    let mut limits = faultlab_ops::api::Limits::default().of_operations();
     limits.threads = parallel::cores();
     limits
 }

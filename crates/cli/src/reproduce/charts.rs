@@ -3,8 +3,8 @@
 use crate::files::Batch;
 use crate::numbers::count;
 use crate::output::{self, BOLD, Failure, styled};
-use faultlab_api::results::study::Sheet;
 use faultlab_core::engine::Span;
+use faultlab_ops::api::results::study::Sheet;
 use faultlab_render::charts::{self, Chart, ChartError, Curve, Curves, Format, Known, Laws, Place, Point};
 use faultlab_scenario::study::{By, Figure, Law, Line, Published, Statistic};
 use faultlab_search::explore::study::{Comparison, Measured};

@@ -3,7 +3,7 @@
 use crate::layout::{Columns, wrapped};
 use crate::numbers::count;
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
-use faultlab_api::results::study::{Part, Sheet, word};
+use faultlab_ops::api::results::study::{Part, Sheet, word};
 use faultlab_scenario::study::{Measurement, Statistic, Values};
 use faultlab_search::explore::study::{Comparison, Estimate, written_as};
 use std::fmt::Write as _;

@@ -15,7 +15,7 @@ mod table;
 
 pub(super) use blame::{blame, card};
 pub(super) use brief::{brief, conclusion};
-pub(super) use faultlab_api::results::run::Data;
+pub(super) use faultlab_ops::api::results::run::Data;
 pub(super) use full::{full, speed};
 pub(super) use json::{Cause, Json, Unpromised};
 pub(super) use table::{Run, Table, line};

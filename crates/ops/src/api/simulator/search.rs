@@ -1,9 +1,9 @@
 //! Requests that take many runs.
 
-use crate::refusal::{Refusal, Result};
-use crate::results;
-use faultlab_ops::impact::{Measured, Row};
-use faultlab_ops::{self as ops, Control, Loaded, Progress};
+use crate::api::refusal::{Refusal, Result};
+use crate::api::results;
+use crate::impact::{Measured, Row};
+use crate::{self as ops, Control, Loaded, Progress};
 use serde_json::{Value, json};
 use std::ops::Range;
 

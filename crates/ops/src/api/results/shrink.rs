@@ -1,6 +1,6 @@
 //! The result of shrinking.
 
-use faultlab_ops::Loaded;
+use crate::Loaded;
 use faultlab_search::explore::shrink::{Shrunk, Size};
 use serde_json::{Value, json};
 

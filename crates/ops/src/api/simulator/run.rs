@@ -2,11 +2,11 @@
 
 use super::request::Wanted;
 use super::source::NAME;
-use crate::refusal::Result;
-use crate::results::run::{Data, explain};
+use crate::api::refusal::Result;
+use crate::api::results::run::{Data, explain};
+use crate::{self as ops, Control, Loaded};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Trace};
-use faultlab_ops::{self as ops, Control, Loaded};
 use faultlab_render::explorer::{self, Extent, Shown};
 use faultlab_report::jsonl;
 use faultlab_scenario::RunOptions;

@@ -1,7 +1,7 @@
 //! The result of `capacity`.
 
 use super::limit;
-use faultlab_ops::capacity::{Answer, Capacity, Edge, Side, Trial};
+use crate::capacity::{Answer, Capacity, Edge, Side, Trial};
 use serde_json::{Value, json};
 
 /// The limits, in the unit of the setting.

@@ -3,8 +3,8 @@
 use super::request::Source;
 use super::source::NAME;
 use super::{Progress, Simulator};
-use crate::challenge::Challenge;
-use crate::refusal::{Refusal, Result};
+use crate::api::challenge::Challenge;
+use crate::api::refusal::{Refusal, Result};
 use serde_json::json;
 
 impl Simulator<'_> {

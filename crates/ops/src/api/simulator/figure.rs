@@ -1,10 +1,10 @@
 //! A run for a live figure of the book. A reader waits for it at a slider, so it keeps no messages and explains no failure.
 
 use super::run::lines_of;
-use crate::refusal::Result;
-use crate::results::run::Data;
+use crate::api::refusal::Result;
+use crate::api::results::run::Data;
+use crate::{self as ops, Control, Loaded};
 use faultlab_core::engine::trace::{Outcome, Record, RecordKind};
-use faultlab_ops::{self as ops, Control, Loaded};
 use faultlab_scenario::RunOptions;
 use serde::Serialize;
 use serde_json::json;

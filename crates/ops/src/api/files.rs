@@ -6,11 +6,11 @@
 //! | `import` | `files` | the `text` of a scenario, the number of its `services`, `notes`, `guesses`, and the fields that were `ignored` |
 //! | `judge` | `file`, `model`, `page` | `summary`, the explanation as `text`, and if asked for the history's `page` |
 
-use crate::refusal::{self, Result};
-use crate::results;
+use crate::api::refusal::{self, Result};
+use crate::api::results;
+use crate::judge::{self, Ruling};
+use crate::{self as ops, Control};
 use faultlab_history::judgement::{self, Assessment, Subject};
-use faultlab_ops::judge::{self, Ruling};
-use faultlab_ops::{self as ops, Control};
 use faultlab_render::history_page::{self, MOST_OPERATIONS, Shown};
 use serde::Deserialize;
 use serde_json::json;

@@ -1,6 +1,6 @@
 //! Why a request gets no result.
 
-use faultlab_ops::Error;
+use crate::Error;
 use faultlab_scenario::{Excerpt, Problem, ScenarioError};
 use faultlab_search::explore::shrink::ShrinkError;
 use serde::Serialize;
@@ -83,5 +83,5 @@ pub(crate) fn answer<R: DeserializeOwned>(request: &str, handle: impl FnOnce(R) 
     let request = serde_json::from_str(request)
         .map_err(|error| Refusal::new(format!("the request cannot be read: {error}"), help));
     let answer = request.and_then(handle).unwrap_or_else(|refusal| json!({ "error": refusal }));
-    crate::json::line(&answer)
+    crate::api::json::line(&answer)
 }

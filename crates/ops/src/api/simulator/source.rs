@@ -2,8 +2,8 @@
 
 use super::Simulator;
 use super::request::Source;
-use crate::refusal::{Refusal, Result};
-use faultlab_ops::{Error, Loaded};
+use crate::api::refusal::{Refusal, Result};
+use crate::{Error, Loaded};
 use faultlab_scenario::{Class, Problem, ScenarioError, help_for};
 use serde_json::{Value, json};
 use std::ops::Range;
@@ -35,12 +35,12 @@ impl Simulator<'_> {
     /// Reads a source. `everywhere` has the patterns of all simulators that the caller has.
     pub(super) fn load(&self, request: &Source, everywhere: &[String]) -> Result<Loaded> {
         let text = &request.text;
-        let mut source = faultlab_ops::Source::new(NAME, text);
+        let mut source = crate::Source::new(NAME, text);
         source.variant.clone_from(&request.variant);
         source.changes.clone_from(&request.set);
         source.seed = request.seed;
         source.class = request.class.unwrap_or(Class::Written);
-        faultlab_ops::load(self.patterns, source, &self.limits.of_operations()).map_err(|error| match &error {
+        crate::load(self.patterns, source, &self.limits.of_operations()).map_err(|error| match &error {
             Error::Scenario(mistakes) => self.refuse(text, mistakes, everywhere),
             Error::StartsPrograms(Some(at)) => mistake(text, at.clone(), error.message(), error.help().into()),
             _ => error.into(),

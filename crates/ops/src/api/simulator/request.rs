@@ -1,6 +1,6 @@
 //! The fields of requests. [`Simulator`](super::Simulator) describes them.
 
-use faultlab_ops::impact::Measured;
+use crate::impact::Measured;
 use faultlab_scenario::Class;
 use serde::Deserialize;
 

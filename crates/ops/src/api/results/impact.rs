@@ -1,7 +1,7 @@
 //! The results of `impact`.
 
+use crate::impact::{Comparison, Difference, Fault, Harm, Loss, Part, Ranking, Row, Target, Tried};
 use faultlab_core::engine::{Share, Span};
-use faultlab_ops::impact::{Comparison, Difference, Fault, Harm, Loss, Part, Ranking, Row, Target, Tried};
 use serde_json::{Map, Value, json};
 use std::path::Path;
 

@@ -1,8 +1,8 @@
 //! Why a capacity has its limit, in sentences. The command and the site say the same.
 
+use crate::capacity::{Answer, Capacity, Trial};
 use faultlab_core::engine::Share;
 use faultlab_core::engine::printable::count;
-use faultlab_ops::capacity::{Answer, Capacity, Trial};
 use faultlab_report::graph::{Cause, Effect, Numbers};
 
 /// Why the first run beyond the limit misses the objective, or the best run if all do.

@@ -8,8 +8,8 @@ mod search;
 mod source;
 mod studies;
 
-use crate::refusal::{self, Refusal, Result};
-use faultlab_ops::{Control, capacity, shrink};
+use crate::api::refusal::{self, Refusal, Result};
+use crate::{Control, capacity, shrink};
 use faultlab_scenario::{AnyPattern, Catalogue, LimitsTable, help_for};
 use faultlab_search::explore::parallel::stop_if;
 use request::{Action, Request};
@@ -38,8 +38,8 @@ impl Default for Limits {
 
 impl Limits {
     /// The same for an operation. It starts no thread and no program.
-    pub fn of_operations(&self) -> faultlab_ops::Limits {
-        let mut limits = faultlab_ops::Limits::default();
+    pub fn of_operations(&self) -> crate::Limits {
+        let mut limits = crate::Limits::default();
         limits.threads = 1;
         limits.bytes = self.bytes;
         limits.events = self.events;

@@ -1,9 +1,9 @@
 //! Studies, and the CAP laboratory.
 
 use super::Simulator;
-use crate::cap::{Experiment, STORES};
-use crate::refusal::{Refusal, Result};
-use crate::results::study::Sheet;
+use crate::api::cap::{Experiment, STORES};
+use crate::api::refusal::{Refusal, Result};
+use crate::api::results::study::Sheet;
 use faultlab_scenario::help_for;
 use std::str::FromStr;
 
