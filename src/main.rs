@@ -24,7 +24,7 @@ static REFERENCE_KV: &[u8] = deflated!("demos/raft/kv", without = "store_test.go
 static REFERENCE_SERVER: &str = include_str!("../demos/raft/server.go");
 
 /// The gettext files, for `--lang zh-CN`.
-static CHINESE: &[u8] = deflated!("book/po/zh-CN");
+static CHINESE: &[u8] = deflated!("book/po/zh-CN", without = "terms.toml");
 
 /// A run is many small values, and a sweep is a new world for every seed: with this allocator it takes about a tenth less time.
 #[global_allocator]
@@ -51,8 +51,9 @@ fn book() -> Vec<(String, &'static str)> {
 }
 
 fn main() -> ExitCode {
-    // Each real program is started through this executable, and need not wait until the files are inflated.
-    faultlab::patterns::programs::init();
-    faultlab::cli::carry([files("", SCENARIOS), files("process/", SERVERS)].concat());
-    faultlab::cli::main_with_book(book, || files("", CHINESE))
+    faultlab::cli::main_with_files(faultlab::cli::Embedded {
+        scenarios: || [files("", SCENARIOS), files("process/", SERVERS)].concat(),
+        book,
+        chinese: || files("", CHINESE),
+    })
 }

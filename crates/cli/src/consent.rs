@@ -5,6 +5,7 @@
 
 use super::files::{self, carried};
 use super::output::{self, Failure};
+use crate::Context;
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_programs::Scenario;
@@ -22,6 +23,7 @@ struct Consent {
     answers: OrderedMap<String, bool>,
 }
 
+/// The gate is a plain function that any thread of any run calls, so it can reach only a static.
 fn consent() -> MutexGuard<'static, Consent> {
     static CONSENT: LazyLock<Mutex<Consent>> = LazyLock::new(Mutex::default);
     CONSENT.lock().unwrap_or_else(PoisonError::into_inner)
@@ -40,7 +42,7 @@ pub(super) fn ask() -> Arg {
 }
 
 /// Sets the gate, with what the command line allows.
-pub(super) fn require(command: &Command, matches: &ArgMatches) {
+pub(super) fn require(cx: &Context, command: &Command, matches: &ArgMatches) {
     faultlab_programs::require_consent(|origin, command| consent().decide(&[(origin, command.to_owned())]));
     let Some((name, given)) = matches.subcommand() else { return };
     let is_set = |flag| matches!(given.try_get_one(flag), Ok(Some(true)));
@@ -49,7 +51,7 @@ pub(super) fn require(command: &Command, matches: &ArgMatches) {
     let mut consent = consent();
     consent.is_general = is_set("yes");
     if !is_set("ask") {
-        let files = words.filter_map(|word| carried::named_file(files::file_of(Path::new(word))));
+        let files = words.filter_map(|word| carried::named_file(cx, files::file_of(Path::new(word))));
         consent.named = files.map(|file| file.display().to_string()).collect();
     }
 }

@@ -5,22 +5,20 @@
 //! reported as one.
 
 use super::{Exit, output};
-use std::panic::{self, PanicHookInfo};
-use std::sync::Mutex;
-
-static LAST: Mutex<Option<String>> = Mutex::new(None);
-
-fn remember(info: &PanicHookInfo<'_>) {
-    if let Ok(mut last) = LAST.lock() {
-        *last = Some(info.to_string());
-    }
-}
+use std::panic::{self, AssertUnwindSafe};
+use std::sync::{Arc, Mutex};
 
 /// Runs the command; an uncaught panic becomes exit code 3.
-pub(super) fn guard(command: impl FnOnce() -> Exit + panic::UnwindSafe) -> Exit {
-    panic::set_hook(Box::new(remember));
-    panic::catch_unwind(command).unwrap_or_else(|_| {
-        let what = LAST.lock().ok().and_then(|mut last| last.take()).unwrap_or_else(|| "an unknown panic".into());
+pub(super) fn guard(command: impl FnOnce() -> Exit) -> Exit {
+    let last = Arc::new(Mutex::new(None));
+    let remembered = Arc::clone(&last);
+    panic::set_hook(Box::new(move |info| {
+        if let Ok(mut last) = remembered.lock() {
+            *last = Some(info.to_string());
+        }
+    }));
+    panic::catch_unwind(AssertUnwindSafe(command)).unwrap_or_else(|_| {
+        let what = last.lock().ok().and_then(|mut last| last.take()).unwrap_or_else(|| "an unknown panic".into());
         output::note(&format!("faultlab: this is a fault of faultlab, not of your scenario: {what}"));
         output::note("Please report it together with the command line and the scenario file.");
         Exit::OurFault

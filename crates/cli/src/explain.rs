@@ -10,11 +10,11 @@ pub(super) mod search;
 
 use super::layout::wrapped;
 use super::output::{self, BOLD, Failure, styled};
-use super::{Exit, catalogue, faults, format, lab, limits};
+use super::{Context, Exit, faults, format, lab, limits};
 pub(super) use book::plain;
 use book::{Book, Entry};
 use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, former};
-use faultlab_render::text::{Dictionary, Locale};
+use faultlab_render::text::Locale;
 use faultlab_scenario::{EVERY_FAULT, NO_HANG, nearest};
 use search::Kind;
 use std::path::PathBuf;
@@ -70,11 +70,11 @@ impl Arguments {
     }
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     if arguments.graph {
-        return lab::graph();
+        return lab::graph(cx);
     }
-    output::result(&text(arguments)?)?;
+    output::result(&text(cx, arguments)?)?;
     let is_in_english = arguments.lang.is_none() && Locale::chosen(None) == Ok(Locale::English);
     if is_in_english && !arguments.json && arguments.name.concat().contains(search::is_chinese) {
         output::note("加上 --lang zh-CN 可以显示中文（由模型翻译）。");
@@ -83,73 +83,71 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 }
 
 /// The explanation that the arguments ask for.
-pub(super) fn text(arguments: &Arguments) -> super::Result<String> {
-    let mut book = Book::read();
+pub(super) fn text(cx: &Context, arguments: &Arguments) -> super::Result<String> {
+    let mut book = Book::read(cx.book());
     let locale = Locale::chosen(arguments.lang).map_err(|why| Failure::input(why, "or use the option `--lang`"))?;
-    if locale == Locale::Chinese {
-        book.dictionary = Dictionary::read(catalogue::chinese());
-    }
+    book.dictionary = cx.dictionary(locale);
     let name = arguments.name.join(" ");
     if name.is_empty() {
-        return Ok(overview::topics(&book));
+        return Ok(overview::topics(cx, &book));
     }
     // The simulator's names are all in lower case.
     let lower = name.to_lowercase();
-    let text = of_pattern(&lower, &book, arguments)
-        .or_else(|| of_topic(&lower, arguments))
-        .or_else(|| of_product(&lower, &book, arguments.json))
-        .or_else(|| of_property(&lower, &book, arguments.json))
-        .or_else(|| of_book(&lower, &book, arguments));
-    text.ok_or_else(|| unknown(&name, &book))
+    let text = of_pattern(cx, &lower, &book, arguments)
+        .or_else(|| of_topic(cx, &lower, arguments))
+        .or_else(|| of_product(cx, &lower, &book, arguments.json))
+        .or_else(|| of_property(cx, &lower, &book, arguments.json))
+        .or_else(|| of_book(cx, &lower, &book, arguments));
+    text.ok_or_else(|| unknown(cx, &name, &book))
 }
 
-fn of_pattern(name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
-    let found = *catalogue::all().iter().find(|pattern| pattern.name() == name)?;
+fn of_pattern(cx: &Context, name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
+    let found = *cx.patterns.iter().find(|pattern| pattern.name() == name)?;
     Some(if arguments.json {
         pattern::json(found)
     } else if arguments.bugs {
-        pattern::bugs(found, &arguments.scenarios)
+        pattern::bugs(cx, found, &arguments.scenarios)
     } else if arguments.full {
-        pattern::full(found, &arguments.scenarios)
+        pattern::full(cx, found, &arguments.scenarios)
     } else {
         overview::brief(found, book)
     })
 }
 
-fn of_topic(name: &str, arguments: &Arguments) -> Option<String> {
+fn of_topic(cx: &Context, name: &str, arguments: &Arguments) -> Option<String> {
     let scenarios = &arguments.scenarios;
     Some(match (name, arguments.json) {
-        ("nemesis", false) => faults::nemesis(scenarios),
-        ("order", false) => faults::order(scenarios),
-        ("scenario", false) => format::text(),
+        ("nemesis", false) => faults::nemesis(cx, scenarios),
+        ("order", false) => faults::order(cx, scenarios),
+        ("scenario", false) => format::text(cx),
         ("limits", false) => limits::text(),
         ("limits", true) => limits::json(),
-        (_, false) => faults::text(&faults::named(name)?, scenarios),
-        (_, true) => faults::json(&faults::named(name)?, scenarios),
+        (_, false) => faults::text(cx, &faults::named(name)?, scenarios),
+        (_, true) => faults::json(cx, &faults::named(name)?, scenarios),
     })
 }
 
-fn of_product(name: &str, book: &Book, json: bool) -> Option<String> {
-    let text = product::explain(name, json)?;
+fn of_product(cx: &Context, name: &str, book: &Book, json: bool) -> Option<String> {
+    let text = product::explain(cx, name, json)?;
     Some(match book.named(name) {
-        Some(Entry::Page(page)) if !json => format!("{text}\n{}", page::ways_on(book, page)),
+        Some(Entry::Page(page)) if !json => format!("{text}\n{}", page::ways_on(cx, book, page)),
         _ => text,
     })
 }
 
-fn of_property(name: &str, book: &Book, json: bool) -> Option<String> {
-    let mut found: Vec<_> = claims().filter(|(_, claim)| claim.name == name).collect();
+fn of_property(cx: &Context, name: &str, book: &Book, json: bool) -> Option<String> {
+    let mut found: Vec<_> = claims(cx).filter(|(_, claim)| claim.name == name).collect();
     if found.is_empty() {
         let present =
-            catalogue::all().iter().map(|pattern| (pattern.name(), former::present(pattern.former_properties(), name)));
+            cx.patterns.iter().map(|pattern| (pattern.name(), former::present(pattern.former_properties(), name)));
         let is_meant = |(owner, claim): &(&str, Property)| {
             present.clone().any(|(pattern, present)| claim.name == present && [pattern, EVERY_PATTERN].contains(owner))
         };
-        found = claims().filter(is_meant).collect();
+        found = claims(cx).filter(is_meant).collect();
     }
     // Some properties exist only under other settings than the defaults.
     if found.is_empty() && name.contains('-') {
-        for pattern in catalogue::all().iter() {
+        for pattern in cx.patterns.iter() {
             let claim = pattern.drawn_claims().into_iter().find(|claim| claim.name == name);
             found.extend(claim.map(|claim| (pattern.name(), claim)));
         }
@@ -161,18 +159,18 @@ fn of_property(name: &str, book: &Book, json: bool) -> Option<String> {
     }
 }
 
-fn of_book(name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
+fn of_book(cx: &Context, name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
     let found = match book.named(name) {
         Some(entry) => vec![entry],
         None if name == "symptoms" => book.symptoms.keys().map(|id| Entry::Symptom(id)).collect(),
         // A misspelt property has ordinary words in it, and its correction is the better answer.
-        None if name.contains('-') && nearest(name, claims().map(|(_, claim)| claim.name)).is_some() => Vec::new(),
+        None if name.contains('-') && nearest(name, claims(cx).map(|(_, claim)| claim.name)).is_some() => Vec::new(),
         None if name.contains(search::is_chinese) => {
-            let mut found = search::search(name);
+            let mut found = cx.index().search(name);
             found.retain(|found| matches!(found.kind, Kind::Page | Kind::Symptom));
             found.truncate(MOST_CHOICES);
             let entries: Vec<_> = found.iter().filter_map(|found| book.named(&found.name)).collect();
-            let is_match = found.iter().any(|found| found.is_named_in(name)) || search::symptom(name).is_some();
+            let is_match = found.iter().any(|found| found.is_named_in(name)) || cx.index().symptom(name).is_some();
             if !is_match && !entries.is_empty() {
                 // JSON has no way to say that an entry is only similar.
                 return (!arguments.json).then(|| page::similar(book, entries));
@@ -186,27 +184,26 @@ fn of_book(name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
         _ if arguments.json => Some(page::json(book, &found)),
         // These two options are about the pattern of the simulator that is behind a page.
         [Entry::Page(page)] if (arguments.full || arguments.bugs) && !page.patterns.is_empty() => {
-            of_pattern(&page.patterns[0], book, arguments)
+            of_pattern(cx, &page.patterns[0], book, arguments)
         }
-        [entry] => Some(page::text(book, entry, name, arguments.full)),
+        [entry] => Some(page::text(cx, book, entry, name, arguments.full)),
         _ => Some(page::choices(book, found.iter().copied())),
     }
 }
 
 /// Every property with its pattern's name, those that every run is judged by first.
-fn claims() -> impl Iterator<Item = (&'static str, Property)> {
-    let own =
-        catalogue::all().iter().flat_map(|pattern| pattern.claims().into_iter().map(|claim| (pattern.name(), claim)));
+fn claims(cx: &Context) -> impl Iterator<Item = (&'static str, Property)> {
+    let own = cx.patterns.iter().flat_map(|pattern| pattern.claims().into_iter().map(|claim| (pattern.name(), claim)));
     [NO_PANIC, PROGRESS, SETTLING, EVERY_FAULT, NO_HANG].into_iter().map(|claim| (EVERY_PATTERN, claim)).chain(own)
 }
 
-fn unknown(name: &str, book: &Book) -> Failure {
+fn unknown(cx: &Context, name: &str, book: &Book) -> Failure {
     let faults = faultlab_scenario::faults();
-    let mut known: Vec<&str> = catalogue::all().iter().map(|pattern| pattern.name()).collect();
-    for (_, claim) in claims() {
+    let mut known: Vec<&str> = cx.patterns.iter().map(|pattern| pattern.name()).collect();
+    for (_, claim) in claims(cx) {
         known.push(claim.name);
     }
-    for topic in overview::TOPICS.into_iter().chain(product::names()) {
+    for topic in overview::TOPICS.into_iter().chain(product::names(cx)) {
         known.push(topic);
     }
     known.extend(faults.iter().map(|fault| fault.name.as_str()));

@@ -1,8 +1,8 @@
 //! The run explorer's page: made for a run, opened in a browser.
 
-use super::catalogue;
 use super::files::Sibling;
 use super::output::{self, Failure};
+use crate::Context;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::engine::{SpanRange, Time};
 use faultlab_render::explorer::{self, Extent, Shown};
@@ -26,6 +26,7 @@ pub(super) fn window(text: &str) -> Result<Interval, String> {
 
 /// A run with all that its page needs.
 pub(super) struct Ready<'a> {
+    cx: &'a Context,
     report: &'a RunReport,
     about: &'a str,
     extent: Extent,
@@ -44,6 +45,7 @@ impl<'a> Ready<'a> {
     /// Waits for the states that are recorded beside the run when they are needed, or runs the scenario once more if the page needs
     /// others; the report must have its trace.
     pub(super) fn new(
+        cx: &'a Context,
         scenario: &'a dyn AnyScenario,
         options: &'a RunOptions,
         report: &'a RunReport,
@@ -57,15 +59,15 @@ impl<'a> Ready<'a> {
             Some(states) => States { window: extent.states, ..states },
             None => scenario.states(options, extent.states, RecordId(u64::MAX)),
         };
-        let mut summary = super::text::summary(report).for_explorer(report);
+        let mut summary = super::text::summary(cx, report).for_explorer(report);
         faultlab_ops::api::results::run::explain(&mut summary, scenario, report);
-        if let Some(blame) = super::text::first_blame(scenario, report) {
+        if let Some(blame) = super::text::first_blame(cx, scenario, report) {
             summary["blame"] = blame.into();
         }
         if let Some(logs) = super::programs::logs(scenario, report) {
             summary["logs"] = logs;
         }
-        Some(Self { report, about: scenario.about(), extent, states: LazyCell::new(Box::new(states)), summary })
+        Some(Self { cx, report, about: scenario.about(), extent, states: LazyCell::new(Box::new(states)), summary })
     }
 
     /// The page leads to these runs of the same file.
@@ -78,7 +80,7 @@ impl<'a> Ready<'a> {
 
     /// The run as pages show it.
     pub(super) fn shown(&self) -> Shown<'_> {
-        let Self { report, about, extent, states, summary } = self;
+        let Self { report, about, extent, states, summary, .. } = self;
         let trace = report.trace.as_ref().expect("it was there when this was made");
         Shown { trace, states, extent: *extent, about, summary }
     }
@@ -94,8 +96,8 @@ impl<'a> Ready<'a> {
             return self.page();
         }
         let has_pattern = |group: &&Group| group.patterns.iter().any(|pattern| pattern.name() == self.report.pattern);
-        let group = catalogue::groups().iter().find(has_pattern).map_or("", |group| group.name);
-        let files = Vec::from_iter(catalogue::chinese_files());
+        let group = self.cx.groups.iter().find(has_pattern).map_or("", |group| group.name);
+        let files = Vec::from_iter(self.cx.chinese());
         explorer::in_chinese(&self.page(), &files, group, self.about, &self.summary)
     }
 }

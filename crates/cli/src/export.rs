@@ -4,7 +4,7 @@ use super::diff;
 use super::explorer::window;
 use super::numbers::thousands;
 use super::output::{self, Failure};
-use super::{Exit, date, files};
+use super::{Context, Exit, date, files};
 use faultlab_core::engine::trace::Trace;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_render::export::{self, Excerpt, Part};
@@ -85,7 +85,7 @@ impl Format {
     }
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let messages = [("--kinds", &arguments.kinds), ("--without", &arguments.without)];
     if let Some((option, _)) = messages.iter().find(|(_, kinds)| arguments.format.has_spans() && !kinds.is_empty()) {
         let message =
@@ -117,7 +117,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         })?,
     };
     match &arguments.out {
-        Some(place) => files::write(place, &text)?,
+        Some(place) => files::write(cx, place, &text)?,
         None => output::data(&text)?,
     }
     if arguments.format == Format::Mermaid && text.len() > export::MERMAID_TAKES {

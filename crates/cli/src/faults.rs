@@ -5,6 +5,7 @@ use super::layout::wrapped;
 use super::list::{self, ScenarioRow};
 use super::output::{BOLD, DIM, styled};
 use super::text::{command, replay};
+use crate::Context;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{FaultInfo, FaultSetting};
 use std::fmt::Write as _;
@@ -20,11 +21,11 @@ pub(super) fn named(name: &str) -> Option<Vec<FaultInfo>> {
 }
 
 /// The faults for people.
-pub(super) fn text(faults: &[FaultInfo], scenarios: &Path) -> String {
-    let known = list::known(scenarios);
+pub(super) fn text(cx: &Context, faults: &[FaultInfo], scenarios: &Path) -> String {
+    let known = list::known(cx, scenarios);
     let mut out = String::new();
     for fault in faults {
-        one(&mut out, fault, &examples(fault, &known, if faults.len() == 1 { usize::MAX } else { 1 }));
+        one(cx, &mut out, fault, &examples(cx, fault, &known, if faults.len() == 1 { usize::MAX } else { 1 }));
     }
     let _ = writeln!(out, "{}", styled(BOLD, "When: beside every fault"));
     settings(&mut out, &faultlab_scenario::timetable());
@@ -36,23 +37,29 @@ pub(super) fn text(faults: &[FaultInfo], scenarios: &Path) -> String {
 }
 
 /// Random faults for people: the settings of `[nemesis]` and its kinds.
-pub(super) fn nemesis(scenarios: &Path) -> String {
+pub(super) fn nemesis(cx: &Context, scenarios: &Path) -> String {
     let about = "Random faults, drawn from the seed before the run begins. `faultlab run FILE --write-explicit OUT` writes the \
         same run down with every fault at its moment.";
-    section(("[nemesis]", about, "Kinds"), faultlab_scenario::nemesis_info(), "\n[nemesis]", scenarios)
+    section(cx, ("[nemesis]", about, "Kinds"), faultlab_scenario::nemesis_info(), "\n[nemesis]", scenarios)
 }
 
 /// The order of messages for people: the settings of `[network] order` and its rules.
-pub(super) fn order(scenarios: &Path) -> String {
+pub(super) fn order(cx: &Context, scenarios: &Path) -> String {
     let about = "Messages are held back so that they come in orders that latency alone seldom leads to. `faultlab sweep FILE --order \
         ORDER` draws it for each seed, and `faultlab bugs PATTERN --compare random pct pos` measures whether that finds bugs sooner.";
-    section(("[network] order", about, "Rules"), faultlab_scenario::order_info(), "\norder ", scenarios)
+    section(cx, ("[network] order", about, "Rules"), faultlab_scenario::order_info(), "\norder ", scenarios)
 }
 
 type Info = (Vec<FaultSetting>, Vec<(String, String)>);
 
 /// A section of scenario files: what it is, its settings, its choices, and the scenarios that hold `mark`.
-fn section((name, about, choices): (&str, &str, &str), (own, kinds): Info, mark: &str, scenarios: &Path) -> String {
+fn section(
+    cx: &Context,
+    (name, about, choices): (&str, &str, &str),
+    (own, kinds): Info,
+    mark: &str,
+    scenarios: &Path,
+) -> String {
     let mut out = format!("{}\n  {}\n", styled(BOLD, name), wrapped(about, "  "));
     settings(&mut out, &own);
     let _ = writeln!(out, "\n{}", styled(BOLD, choices));
@@ -60,13 +67,13 @@ fn section((name, about, choices): (&str, &str, &str), (own, kinds): Info, mark:
         let _ = writeln!(out, "  {name:<12} {}", wrapped(&about, &" ".repeat(15)));
     }
     let with = |row: &&ScenarioRow| std::fs::read_to_string(&row.file).is_ok_and(|text| text.contains(mark));
-    for row in list::known(scenarios).iter().filter(with) {
-        example(&mut out, row);
+    for row in list::known(cx, scenarios).iter().filter(with) {
+        example(cx, &mut out, row);
     }
     out
 }
 
-fn one(out: &mut String, fault: &FaultInfo, examples: &[ScenarioRow]) {
+fn one(cx: &Context, out: &mut String, fault: &FaultInfo, examples: &[ScenarioRow]) {
     let _ = writeln!(out, "{}\n  {}", styled(BOLD, &fault.name), wrapped(&fault.about, "  "));
     if !fault.written.is_empty() {
         let _ = writeln!(out, "  {}", styled(DIM, &wrapped(&fault.written, "  ")));
@@ -77,14 +84,14 @@ fn one(out: &mut String, fault: &FaultInfo, examples: &[ScenarioRow]) {
         settings(out, &fault.beside);
     }
     for row in examples {
-        example(out, row);
+        example(cx, out, row);
     }
     let _ = writeln!(out);
 }
 
-fn example(out: &mut String, row: &ScenarioRow) {
+fn example(cx: &Context, out: &mut String, row: &ScenarioRow) {
     let file = Path::new(&row.file);
-    let command = if carried::starts_programs(file) { command("show", file, "") } else { replay(file, "") };
+    let command = if carried::starts_programs(cx, file) { command(cx, "show", file, "") } else { replay(cx, file, "") };
     let _ = writeln!(out, "  {command}\n      {}", styled(DIM, &wrapped(&row.title, "      ")));
 }
 
@@ -97,11 +104,11 @@ fn settings(out: &mut String, settings: &[FaultSetting]) {
 }
 
 /// Scenarios that show the fault, those with the fewest others first.
-fn examples(fault: &FaultInfo, known: &[ScenarioRow], most: usize) -> Vec<ScenarioRow> {
+fn examples(cx: &Context, fault: &FaultInfo, known: &[ScenarioRow], most: usize) -> Vec<ScenarioRow> {
     let mut rows: Vec<_> = known.iter().filter(|row| row.faults.contains(&fault.name.as_str())).cloned().collect();
     if rows.is_empty() {
         // Some faults exist only for real programs. The text is searched, since a variant may have the fault.
-        rows = list::with_programs(|text| text.contains(&format!("{} =", fault.name)));
+        rows = list::with_programs(cx, |text| text.contains(&format!("{} =", fault.name)));
     }
     rows.order_by_key(|row| row.faults.len());
     rows.truncate(most);
@@ -109,10 +116,10 @@ fn examples(fault: &FaultInfo, known: &[ScenarioRow], most: usize) -> Vec<Scenar
 }
 
 /// The faults for programs.
-pub(super) fn json(faults: &[FaultInfo], scenarios: &Path) -> String {
-    let known = list::known(scenarios);
+pub(super) fn json(cx: &Context, faults: &[FaultInfo], scenarios: &Path) -> String {
+    let known = list::known(cx, scenarios);
     let value = |fault: &FaultInfo| {
-        let files: Vec<String> = examples(fault, &known, usize::MAX).into_iter().map(|row| row.file).collect();
+        let files: Vec<String> = examples(cx, fault, &known, usize::MAX).into_iter().map(|row| row.file).collect();
         serde_json::json!({ "fault": fault, "scenarios": files })
     };
     let all = serde_json::json!({

@@ -1,8 +1,8 @@
 //! `faultlab explain scenario`: what can stand in a scenario file, from the schema of the types that read it.
 
-use super::catalogue;
 use super::layout::wrapped;
 use super::output::{BOLD, DIM, styled};
+use crate::Context;
 use serde_json::Value;
 use std::fmt::Write as _;
 
@@ -15,9 +15,9 @@ const ELSEWHERE: [(&str, &str); 4] = [
 ];
 
 /// The whole format for people: first what stands at the top, then section by section.
-pub(super) fn text() -> String {
+pub(super) fn text(cx: &Context) -> String {
     // The tables that are explained here are the same for all patterns.
-    let pattern = catalogue::build().groups[0].patterns[0];
+    let pattern = cx.build.groups[0].patterns[0];
     let schema = pattern.schema().to_value();
     let mut out = format!("{}\n", styled(BOLD, "At the top"));
     let all = properties(&schema);

@@ -1,6 +1,7 @@
 //! Ctrl-C, SIGTERM and SIGHUP, which all mean the same.
 //!
 //! A long search stops and reports what it has found. Everything else ends at once, without child processes or temporary files.
+//! A signal belongs to the process and not to a call, so what its handler needs is in statics.
 
 use super::{files, junit};
 use faultlab_ops::Cancellation;

@@ -1,8 +1,9 @@
 //! The journal of a sweep as a file: begun, gone on with, or read as a part.
 
-use super::files::{Batch, Place, changes, lock, said, unreadable, unwritable};
+use super::files::{Batch, Place, lock, said, unreadable, unwritable};
 use super::output::{self, Failure};
 use super::{json, sweep_report};
+use crate::Context;
 use faultlab_scenario::AnyScenario;
 use faultlab_search::explore::journal::{BadJournal, Header, Reader};
 use faultlab_search::explore::outcome::Outcome;
@@ -28,6 +29,7 @@ impl Journal {
     /// Begins the journal in `folder`, or goes on with the one that is there: `hear` is told of what it holds. Returns the
     /// seeds that are left.
     pub(super) fn open(
+        cx: &Context,
         folder: &Path,
         header: &Header,
         scenario: &dyn AnyScenario,
@@ -37,10 +39,10 @@ impl Journal {
         let path = folder.join(NAME);
         fs::create_dir_all(folder).map_err(|error| unwritable(folder, &error))?;
         let mut file = open(&path)?;
-        if !fresh && set_aside(&path, header)? {
+        if !fresh && set_aside(cx, &path, header)? {
             file = open(&path)?;
         }
-        let found = if fresh { None } else { resume(&path, header, scenario, hear)? };
+        let found = if fresh { None } else { resume(cx, &path, header, scenario, hear)? };
         let (sound, left) = match found.clone() {
             Some(Resumed { sound, left, replaced }) => {
                 if replaced {
@@ -55,7 +57,7 @@ impl Journal {
         placed.map_err(|error| unwritable(&path, &error))?;
         let mut journal = Self { path, file, sound };
         if found.is_none() {
-            journal.write(&first_line(header)).map_err(|error| unwritable(&journal.path, &error))?;
+            journal.write(&first_line(cx, header)).map_err(|error| unwritable(&journal.path, &error))?;
         }
         Ok((journal, left))
     }
@@ -102,8 +104,8 @@ struct FirstLine {
     set: Vec<String>,
 }
 
-pub(super) fn first_line(header: &Header) -> String {
-    let line = FirstLine { header: header.clone(), set: changes::all().to_vec() };
+pub(super) fn first_line(cx: &Context, header: &Header) -> String {
+    let line = FirstLine { header: header.clone(), set: cx.changes.clone() };
     serde_json::to_string(&line).expect("a header is plain data") + "\n"
 }
 
@@ -129,7 +131,7 @@ fn open(path: &Path) -> super::Result<File> {
 /// Renames a journal that another version of Faultlab wrote, and says so. Returns whether there was one.
 ///
 /// That version may have drawn other plans, so its results cannot be continued. Refusing would break a script at each upgrade.
-fn set_aside(path: &Path, header: &Header) -> super::Result<bool> {
+fn set_aside(cx: &Context, path: &Path, header: &Header) -> super::Result<bool> {
     let file = File::open(path).map_err(|error| unreadable(path, &error))?;
     // `resume` explains a journal that cannot be read.
     let found = Reader::new(BufReader::new(file)).header().ok().flatten();
@@ -142,7 +144,7 @@ fn set_aside(path: &Path, header: &Header) -> super::Result<bool> {
     let aside = (1..).map(|copy: u64| path.with_file_name(name(copy))).find(|aside| !aside.exists());
     let aside = aside.expect("a name is free");
     // The summary and the charts are those of the old journal.
-    sweep_report::forget(path.parent().unwrap_or(Path::new("")))?;
+    sweep_report::forget(cx, path.parent().unwrap_or(Path::new("")))?;
     fs::rename(path, &aside).map_err(|error| unwritable(&aside, &error))?;
     output::note(&format!(
         "Faultlab {version} swept here before, so this sweep begins anew. The old journal is now {}; `faultlab merge` reads it.",
@@ -164,6 +166,7 @@ struct Resumed {
 
 /// Reads what a journal holds; none if it is empty.
 fn resume(
+    cx: &Context,
     path: &Path,
     header: &Header,
     scenario: &dyn AnyScenario,
@@ -191,14 +194,14 @@ fn resume(
     if let Some(difference) = last.and_then(|last| header.contradiction(&last, scenario)) {
         return Err(another(difference));
     }
-    let sound = if grows { relabel(path, header, head..reader.sound())? } else { reader.sound() };
+    let sound = if grows { relabel(cx, path, header, head..reader.sound())? } else { reader.sound() };
     Ok(Some(Resumed { sound, left, replaced: grows }))
 }
 
 /// Puts another header before the outcomes of a journal, which lie at these bytes; returns how long it is then.
-fn relabel(path: &Path, header: &Header, outcomes: Range<u64>) -> super::Result<u64> {
-    let (line, length) = (first_line(header), outcomes.end - outcomes.start);
-    let mut batch = Batch::at(path.parent().unwrap_or(Path::new("")), Place::Working)?;
+fn relabel(cx: &Context, path: &Path, header: &Header, outcomes: Range<u64>) -> super::Result<u64> {
+    let (line, length) = (first_line(cx, header), outcomes.end - outcomes.start);
+    let mut batch = Batch::at(cx, path.parent().unwrap_or(Path::new("")), Place::Working)?;
     batch.add(NAME, |file| {
         let mut old = File::open(path)?;
         old.seek(SeekFrom::Start(outcomes.start))?;

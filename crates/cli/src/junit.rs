@@ -2,27 +2,29 @@
 
 use super::output::Failure;
 use super::run::ci::{self, Outcome};
-use super::{Result, files};
+use super::{Context, Result, files};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 struct Report {
+    cx: Context,
     place: PathBuf,
     tests: Vec<(PathBuf, Outcome)>,
 }
 
+/// It is a static because the handler of signals writes it too.
 fn report() -> MutexGuard<'static, Option<Report>> {
     static REPORT: Mutex<Option<Report>> = Mutex::new(None);
     REPORT.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Begins the report, if there is a place for one. Each scenario is an error until it has an outcome.
-pub(super) fn begin(place: Option<&Path>, scenarios: &[PathBuf]) -> Result<()> {
+pub(super) fn begin(cx: &Context, place: Option<&Path>, scenarios: &[PathBuf]) -> Result<()> {
     let Some(place) = place else { return Ok(()) };
     files::keep_inputs(place, scenarios)?;
-    files::check_file(place)?;
-    let unfinished = |path: &PathBuf| (path.clone(), Outcome::of(path, Err(&Failure::Cancelled)));
-    *report() = Some(Report { place: place.into(), tests: scenarios.iter().map(unfinished).collect() });
+    files::check_file(cx, place)?;
+    let unfinished = |path: &PathBuf| (path.clone(), Outcome::of(cx, path, Err(&Failure::Cancelled)));
+    *report() = Some(Report { cx: cx.clone(), place: place.into(), tests: scenarios.iter().map(unfinished).collect() });
     Ok(())
 }
 
@@ -33,5 +35,5 @@ pub(super) fn note(index: usize, outcome: Outcome) {
 }
 
 pub(super) fn write() -> Result<()> {
-    report().take().map_or(Ok(()), |Report { place, tests }| files::write(&place, &ci::junit(&tests)))
+    report().take().map_or(Ok(()), |Report { cx, place, tests }| files::write(&cx, &place, &ci::junit(&tests)))
 }

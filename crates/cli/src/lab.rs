@@ -1,6 +1,6 @@
 //! `faultlab lab`: the lessons, which are a crate of their own.
 
-use super::{Exit, catalogue};
+use super::{Context, Exit};
 use std::ffi::OsString;
 
 /// Learn by writing the missing part of a pattern, with lessons, checks, hints and grades
@@ -14,17 +14,17 @@ pub(super) struct Arguments {
     words: Vec<OsString>,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    Ok(hand_over(arguments.words.clone()))
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    Ok(hand_over(cx, arguments.words.clone()))
 }
 
 /// The graph of the lessons, which only they know.
-pub(super) fn graph() -> super::Result {
-    Ok(hand_over(vec!["graph".into()]))
+pub(super) fn graph(cx: &Context) -> super::Result {
+    Ok(hand_over(cx, vec!["graph".into()]))
 }
 
-fn hand_over(words: Vec<OsString>) -> Exit {
-    match (catalogue::build().lab)(words) {
+fn hand_over(cx: &Context, words: Vec<OsString>) -> Exit {
+    match (cx.build.lab)(words, cx.build.files) {
         0 => Exit::Passed,
         1 => Exit::Violated,
         4 => Exit::Unknown,

@@ -3,7 +3,7 @@
 use super::output::{BOLD, is_mark, styled};
 use faultlab_render::text::Dictionary;
 pub(super) use faultlab_render::text::broken;
-use std::sync::LazyLock;
+
 use unicode_width::UnicodeWidthStr;
 
 /// No line is made longer than this, however wide the terminal is: longer ones are hard to read.
@@ -14,13 +14,10 @@ pub(super) const FACT: &str = "            ";
 
 /// How long lines may be: as wide as the terminal, within reason. `COLUMNS` comes first, as in `--help`.
 pub(super) fn width() -> usize {
-    static WIDTH: LazyLock<usize> = LazyLock::new(|| {
-        #[allow(clippy::disallowed_methods, reason = "the command may read the environment")]
-        let named = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse::<usize>().ok());
-        let terminal = || terminal_size::terminal_size_of(std::io::stdout()).map(|(width, _)| usize::from(width.0));
-        named.or_else(terminal).map_or(WIDEST, |width| width.clamp(60, WIDEST))
-    });
-    *WIDTH
+    #[allow(clippy::disallowed_methods, reason = "the command may read the environment")]
+    let named = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse::<usize>().ok());
+    let terminal = || terminal_size::terminal_size_of(std::io::stdout()).map(|(width, _)| usize::from(width.0));
+    named.or_else(terminal).map_or(WIDEST, |width| width.clamp(60, WIDEST))
 }
 
 /// A text in lines of at most [`width`] letters, broken between words. The first is thought to begin after `indent`, the others do.

@@ -10,12 +10,13 @@
 mod bugs;
 mod cap;
 mod capacity;
-mod catalogue;
+
 mod challenge;
 mod check;
 mod compare;
 mod completions;
 mod consent;
+mod context;
 mod crash;
 mod date;
 mod diff;
@@ -57,13 +58,13 @@ mod text;
 mod verify;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use context::Context;
 use faultlab_check::Verdict;
 use faultlab_ops::api::json;
-use files::changes::WithChanges;
 use output::{Failure, Report as _};
 use std::process::ExitCode;
 
-pub use catalogue::{Build, Texts, chinese};
+pub use context::{Build, Embedded, Texts};
 
 /// Simulate distributed systems, find what breaks, and see why.
 ///
@@ -92,6 +93,18 @@ pub use catalogue::{Build, Texts, chinese};
 struct Arguments {
     #[command(subcommand)]
     command: Command,
+}
+
+// The arguments of a command, and `--set`. A doc comment here would replace the help of the command.
+#[derive(clap::Args)]
+struct WithChanges<A: clap::Args> {
+    #[command(flatten)]
+    arguments: A,
+
+    /// Change a setting of the file, such as network.loss=1%, config.pre_vote=true or fault.0.at=2s. An empty value, as in config.bug=,
+    /// removes the setting. The option may be repeated
+    #[arg(long, value_name = "KEY=VALUE")]
+    set: Vec<String>,
 }
 
 #[derive(Subcommand)]
@@ -161,53 +174,48 @@ impl From<Exit> for ExitCode {
     }
 }
 
-/// Gives the program scenarios that it knows without their files: names such as `raft/leader_isolated.toml`, and their texts.
-///
-/// It is called before the command runs. A file on disk with the same name comes first.
-pub fn carry(scenarios: impl IntoIterator<Item = (String, &'static str)>) {
-    files::carried::add(scenarios);
-}
-
 /// Runs the command with the arguments of this process.
 pub fn main(build: Build) -> ExitCode {
-    catalogue::set(build);
     faultlab_programs::init();
-    crash::guard(|| {
+    crash::guard(move || {
         let mut command = Arguments::command();
         let matches = command.get_matches_mut();
-        consent::require(&command, &matches);
-        files::read_force(&matches);
+        let cx = &Context::new(build, files::is_forced(&matches));
+        consent::require(cx, &command, &matches);
         let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit());
         // The lab looks after its own processes and files.
         if !matches!(arguments.command, Command::Lab(_)) {
             interrupt::catch_signals();
         }
         let result = match arguments.command {
-            Command::Run(arguments) => run::run(&arguments.in_effect()),
-            Command::Sweep(arguments) => sweep::run(&arguments.in_effect_with(sweep::Arguments::implied_change)),
-            Command::Check(arguments) => check::run(&arguments.in_effect()),
-            Command::Merge(arguments) => merge::run(arguments.apart()),
-            Command::Bugs(arguments) => bugs::run(&arguments),
-            Command::Shrink(arguments) => shrink::run(&arguments.in_effect()),
-            Command::Impact(arguments) => impact::run(&arguments.in_effect()),
-            Command::Capacity(arguments) => capacity::run(&arguments.in_effect()),
-            Command::Judge(arguments) => judge::run(&arguments),
-            Command::Glomers(arguments) => glomers::run(&arguments),
-            Command::Reproduce(arguments) => reproduce::run(&arguments),
-            Command::Cap(arguments) => cap::run(&arguments),
-            Command::List(arguments) => list::run(&arguments),
-            Command::Show(arguments) => show::run(&arguments),
-            Command::Explain(arguments) => explain::run(&arguments),
+            Command::Run(WithChanges { arguments, set }) => run::run(&cx.with_changes(set), &arguments),
+            Command::Sweep(WithChanges { arguments, mut set }) => {
+                set.extend(arguments.implied_change().map(String::from));
+                sweep::run(&cx.with_changes(set), &arguments)
+            }
+            Command::Check(WithChanges { arguments, set }) => check::run(&cx.with_changes(set), &arguments),
+            Command::Merge(WithChanges { arguments, set }) => merge::run(cx, &arguments, &set),
+            Command::Bugs(arguments) => bugs::run(cx, &arguments),
+            Command::Shrink(WithChanges { arguments, set }) => shrink::run(&cx.with_changes(set), &arguments),
+            Command::Impact(WithChanges { arguments, set }) => impact::run(&cx.with_changes(set), &arguments),
+            Command::Capacity(WithChanges { arguments, set }) => capacity::run(&cx.with_changes(set), &arguments),
+            Command::Judge(arguments) => judge::run(cx, &arguments),
+            Command::Glomers(arguments) => glomers::run(cx, &arguments),
+            Command::Reproduce(arguments) => reproduce::run(cx, &arguments),
+            Command::Cap(arguments) => cap::run(cx, &arguments),
+            Command::List(arguments) => list::run(cx, &arguments),
+            Command::Show(arguments) => show::run(cx, &arguments),
+            Command::Explain(arguments) => explain::run(cx, &arguments),
             Command::Diff(arguments) => diff::run(&arguments),
-            Command::Compare(arguments) => compare::run(&arguments),
-            Command::Lab(arguments) => lab::run(&arguments),
-            Command::Challenge(arguments) => challenge::run(&arguments),
-            Command::Store(arguments) => store::run(&arguments),
-            Command::Export(arguments) => export::run(&arguments),
-            Command::Import(arguments) => import::run(&arguments),
-            Command::New(arguments) => new::run(&arguments),
-            Command::Mcp(arguments) => mcp::run(&arguments),
-            Command::Schema(arguments) => schema::run(&arguments),
+            Command::Compare(arguments) => compare::run(cx, &arguments),
+            Command::Lab(arguments) => lab::run(cx, &arguments),
+            Command::Challenge(arguments) => challenge::run(cx, &arguments),
+            Command::Store(arguments) => store::run(cx, &arguments),
+            Command::Export(arguments) => export::run(cx, &arguments),
+            Command::Import(arguments) => import::run(cx, &arguments),
+            Command::New(arguments) => new::run(cx, &arguments),
+            Command::Mcp(arguments) => mcp::run(cx, &arguments),
+            Command::Schema(arguments) => schema::run(cx, &arguments),
             Command::Completions(arguments) => completions::run(&arguments),
         };
         let exit = result.unwrap_or_else(Failure::report);

@@ -2,7 +2,7 @@
 
 use super::layout::wrapped;
 use super::output::{self, BOLD, DIM, Report as _, styled};
-use super::{Exit, catalogue, files, numbers};
+use super::{Context, Exit, files, numbers};
 use faultlab_ops::Loaded;
 use faultlab_scenario::AnyPattern;
 use faultlab_scenario::Group;
@@ -44,62 +44,63 @@ pub(super) struct ScenarioRow {
     pub(super) faults: Vec<&'static str>,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let row = |group: &'static Group| {
-        let row = |pattern: &&'static dyn AnyPattern| PatternRow {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let row = |&group: &Group| {
+        let row = move |pattern: &&'static dyn AnyPattern| PatternRow {
             name: pattern.name(),
             group: group.name,
             summary: pattern.summary(),
         };
         group.patterns.iter().map(row)
     };
-    let rows: Vec<_> = catalogue::groups().iter().flat_map(row).collect();
+    let rows: Vec<_> = cx.groups.iter().flat_map(row).collect();
     let path = arguments.path.as_deref().unwrap_or(Path::new("scenarios"));
     // A pattern may have no scenarios here, and that is no mistake.
     let may_be_absent = path == Path::new("scenarios") || rows.iter().any(|row| path == Path::new(row.name));
-    let (mut scenarios, broken) = match !may_be_absent || is_there(path) || Path::new("scenarios").join(path).exists() {
-        true => scenarios(path)?,
-        false => (Vec::new(), 0),
-    };
+    let (mut scenarios, broken) =
+        match !may_be_absent || is_there(cx, path) || Path::new("scenarios").join(path).exists() {
+            true => scenarios(cx, path)?,
+            false => (Vec::new(), 0),
+        };
     // The built-in folder `scenarios` leaves these out, since it also names what `run` can run.
     if arguments.path.is_none() && !path.exists() {
-        scenarios.extend(with_programs(|_| true));
+        scenarios.extend(with_programs(cx, |_| true));
     }
     match arguments.json {
         true => {
             let all = serde_json::json!({ "patterns": rows, "scenarios": scenarios });
             output::data(&crate::json::pretty(&all))?;
         }
-        false => output::result(&text(arguments, &rows, &scenarios))?,
+        false => output::result(&text(cx, arguments, &rows, &scenarios))?,
     }
     Ok(if broken == 0 { Exit::Passed } else { Exit::BadInput })
 }
 
 /// The built-in scenarios that start programs, as far as their text is wanted.
-pub(super) fn with_programs(is_wanted: impl Fn(&str) -> bool) -> Vec<ScenarioRow> {
-    let names = files::carried::below(Path::new(files::carried::PROGRAMS));
-    let wanted = names.iter().filter(|name| files::carried::text(name).is_some_and(&is_wanted));
-    wanted.flat_map(|name| scenarios(name)).flat_map(|(rows, _)| rows).collect()
+pub(super) fn with_programs(cx: &Context, is_wanted: impl Fn(&str) -> bool) -> Vec<ScenarioRow> {
+    let names = files::carried::below(cx, Path::new(files::carried::PROGRAMS));
+    let wanted = names.iter().filter(|name| files::carried::text(cx, name).is_some_and(&is_wanted));
+    wanted.flat_map(|name| scenarios(cx, name)).flat_map(|(rows, _)| rows).collect()
 }
 
 /// Whether there is a folder, on disk or in the program.
-fn is_there(path: &Path) -> bool {
-    path.exists() || !files::carried::below(path).is_empty()
+fn is_there(cx: &Context, path: &Path) -> bool {
+    path.exists() || !files::carried::below(cx, path).is_empty()
 }
 
 /// The scenarios below a folder that can be read; none if there is no such folder.
-pub(super) fn known(path: &Path) -> Vec<ScenarioRow> {
-    match is_there(path) {
-        true => scenarios(path).map(|(rows, _)| rows).unwrap_or_default(),
+pub(super) fn known(cx: &Context, path: &Path) -> Vec<ScenarioRow> {
+    match is_there(cx, path) {
+        true => scenarios(cx, path).map(|(rows, _)| rows).unwrap_or_default(),
         false => Vec::new(),
     }
 }
 
 /// The scenarios below a folder that can be read, and how many cannot; those are reported.
-pub(super) fn scenarios(path: &Path) -> super::Result<(Vec<ScenarioRow>, usize)> {
+pub(super) fn scenarios(cx: &Context, path: &Path) -> super::Result<(Vec<ScenarioRow>, usize)> {
     let (mut rows, mut broken) = (Vec::new(), 0);
-    for file in files::find(&[path.to_path_buf()])? {
-        match files::inspect(&file).map(Loaded::into_scenario) {
+    for file in files::find(cx, &[path.to_path_buf()])? {
+        match files::inspect(cx, &file).map(Loaded::into_scenario) {
             Ok(scenario) => rows.push(ScenarioRow {
                 file: file.display().to_string(),
                 pattern: scenario.pattern(),
@@ -127,9 +128,9 @@ fn overview(rows: &[PatternRow], scenarios: &[ScenarioRow]) -> String {
 }
 
 /// The same on one screen: two lines for each group.
-fn by_group(scenarios: &[ScenarioRow]) -> String {
+fn by_group(cx: &Context, scenarios: &[ScenarioRow]) -> String {
     let mut out = format!("{}\n", styled(BOLD, "Patterns, each with the number of its scenarios"));
-    for group in catalogue::groups() {
+    for group in &cx.groups {
         let counted = |pattern: &&dyn AnyPattern| {
             let count = scenarios.iter().filter(|scenario| scenario.pattern == pattern.name()).count();
             format!("{} ({count})", pattern.name())
@@ -158,13 +159,13 @@ fn listing(scenarios: &[ScenarioRow]) -> String {
 }
 
 /// The scenarios of a folder that was named. Otherwise the patterns, and the scenarios only if they are few or all were asked for.
-fn text(arguments: &Arguments, rows: &[PatternRow], scenarios: &[ScenarioRow]) -> String {
+fn text(cx: &Context, arguments: &Arguments, rows: &[PatternRow], scenarios: &[ScenarioRow]) -> String {
     let copy = "`faultlab show SCENARIO --out my.toml` copies a scenario, to change it.";
     let (body, more) = match (&arguments.path, arguments.all || scenarios.len() <= FEW) {
         (Some(_), _) => (listing(scenarios), copy),
         (None, true) => (format!("{}\n{}", overview(rows, scenarios), listing(scenarios)), copy),
         (None, false) => (
-            by_group(scenarios),
+            by_group(cx, scenarios),
             "`faultlab list raft` lists the scenarios of one pattern, and `faultlab list --all` all of them.",
         ),
     };

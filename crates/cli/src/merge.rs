@@ -4,6 +4,7 @@ use super::files::{self, Batch, Place};
 use super::output::{self, BOLD, Failure, styled};
 use super::sweep_report::{self, Explanation, Shown};
 use super::{consent, journal, json, programs, sweep};
+use crate::Context;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use faultlab_programs::Scenario;
 use faultlab_search::explore::journal::{Header, Reader};
@@ -51,23 +52,23 @@ struct Part {
     reader: Reader<BufReader<File>>,
 }
 
-pub(super) fn run((arguments, given): (Arguments, Vec<String>)) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments, given: &[String]) -> super::Result {
     let mut variants = Vec::from_iter(arguments.parts.iter().flat_map(|folder| entries(&folder.join("variants"))));
     variants.retain(|variant| !parts_in(variant).is_empty());
     let names: OrderedSet<_> = variants.iter().filter_map(|variant| variant.file_name()).collect();
     // Several results are compared, so each has a line.
     let quiet = arguments.quiet || !names.is_empty() && !arguments.json && !arguments.verbose;
-    let mut worst = one(&Arguments { quiet, ..arguments.clone() }, &given)?;
+    let mut worst = one(cx, &Arguments { quiet, ..arguments.clone() }, given)?;
     for name in names {
         let parts = variants.iter().filter(|variant| variant.ends_with(name)).cloned().collect();
         let out = arguments.out.as_ref().map(|out| out.join("variants").join(name));
-        worst = worst.max(one(&Arguments { parts, out, quiet, ..arguments }, &given)?);
+        worst = worst.max(one(cx, &Arguments { parts, out, quiet, ..*arguments }, given)?);
     }
     Ok(worst)
 }
 
 /// Combines the parts of one scenario or variant.
-fn one(arguments: &Arguments, given: &[String]) -> super::Result {
+fn one(cx: &Context, arguments: &Arguments, given: &[String]) -> super::Result {
     let place = match (&arguments.out, &arguments.parts[..]) {
         (_, [folder]) if folder.is_dir() && parts_in(folder).is_empty() && !folder.join(journal::NAME).exists() => {
             let help = "name the folder that has them, such as out/raft/leader_isolated";
@@ -86,16 +87,17 @@ fn one(arguments: &Arguments, given: &[String]) -> super::Result {
     let paths: Vec<&Path> = parts.iter().map(|part| part.path.as_path()).collect();
     files::keep_inputs(&place.join(journal::NAME), &paths)?;
     let header = Header { shard: (1, 1), ..parts[0].header.clone() };
-    files::changes::adopt(changes_of(&parts[0], given)?, Path::new(&header.file));
+    let cx = &cx.with_changes(changes_of(&parts[0], given)?);
     let mut tally = Tally::default();
-    files::check_results(&place, |_| true)?;
+    files::check_results(cx, &place, |_| true)?;
     // A folder that the user has named is one of results only if it has a journal of this scenario.
     let is_ours = journal::read(&place.join(journal::NAME)).is_ok_and(|(found, _)| found.file == header.file);
-    let mut batch = Batch::at(&place, if is_ours || arguments.out.is_none() { Place::Results } else { Place::Named })?;
+    let mut batch =
+        Batch::at(cx, &place, if is_ours || arguments.out.is_none() { Place::Results } else { Place::Named })?;
     let mut failure = None;
     batch.add(journal::NAME, |file| {
         let mut out = BufWriter::new(file);
-        out.write_all(journal::first_line(&header).as_bytes())?;
+        out.write_all(journal::first_line(cx, &header).as_bytes())?;
         for part in parts {
             match copy(part, &mut out, &mut tally) {
                 Err(Copying::Part(refused)) => {
@@ -113,8 +115,9 @@ fn one(arguments: &Arguments, given: &[String]) -> super::Result {
     }
     let (subject, file) = (Subject::from(&header), Path::new(&header.file));
     let version = &header.version;
-    let explanation = explanation(file, &header, &tally);
+    let explanation = explanation(cx, file, &header, &tally);
     let shown = Shown {
+        cx,
         file,
         version,
         subject: &subject,
@@ -146,7 +149,7 @@ fn changes_of(part: &Part, given: &[String]) -> super::Result<Vec<String>> {
 }
 
 /// What was varied and how each property broke, if the scenario is still where the parts were made, and runs as it did there.
-fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
+fn explanation(cx: &Context, file: &Path, header: &Header, tally: &Tally) -> Explanation {
     let unexplained = |cause: &str| {
         if tally.verdicts().failed > 0 {
             output::note(&format!(
@@ -163,7 +166,7 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
         return unexplained("Another version of Faultlab ran this sweep");
     }
     let found = || {
-        let loaded = files::open(file).ok()?;
+        let loaded = files::open(cx, file).ok()?;
         let text = loaded.text();
         let scenario = loaded.into_scenario();
         // The journal names the file, and seeds run again to explain the result.
@@ -176,7 +179,9 @@ fn explanation(file: &Path, header: &Header, tally: &Tally) -> Explanation {
                 .with_programs(programs::digests(&*scenario)),
             false => Header::unprobed(&*scenario, &header.file, &text, drawn, header.part(), header.shard),
         };
-        now.difference(header).is_none().then(|| Explanation::of(file, &*scenario, drawn, header.part().start, tally))
+        now.difference(header)
+            .is_none()
+            .then(|| Explanation::of(cx, file, &*scenario, drawn, header.part().start, tally))
     };
     let programs = if header.pattern == "process" { " or one of its programs" } else { "" };
     let cause = format!("{}{programs} is missing or has changed since the sweep", file.display());

@@ -2,7 +2,7 @@
 
 use super::files::{self, Batch};
 use super::output::{self, BAD, BOLD, DIM, Failure, styled};
-use super::{Exit, Result, consent};
+use super::{Context, Exit, Result, consent};
 use faultlab_core::engine::digest::Digest;
 use faultlab_programs::{Cause, Scenario, Stop};
 use faultlab_scenario::{AnyScenario, Document, RunOptions, RunReport, ScenarioError};
@@ -19,26 +19,26 @@ const FIRST_PAUSE: Duration = Duration::from_secs(5);
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 
 /// Makes sure that the program of a scenario may and can be started, if it has one.
-pub(super) fn check(path: &Path, scenario: &dyn AnyScenario) -> Result<()> {
+pub(super) fn check(cx: &Context, path: &Path, scenario: &dyn AnyScenario) -> Result<()> {
     let Some(scenario) = Scenario::of(scenario) else { return Ok(()) };
     consent::obtain([scenario])?;
-    let (name, text) = (files::file_of(path).display().to_string(), files::text_of(path).unwrap_or_default());
+    let (name, text) = (files::file_of(path).display().to_string(), files::text_of(cx, path).unwrap_or_default());
     let refuse = |problem| Err(Failure::Scenario(Box::new(ScenarioError::new(&name, &text, vec![problem]))));
     scenario.obstacle(&text).map_or(Ok(()), refuse)
 }
 
 /// The same for something that needs runs to repeat, such as "a sweep".
-pub(super) fn check_repeatable(path: &Path, scenario: &dyn AnyScenario, what: &str) -> Result<()> {
+pub(super) fn check_repeatable(cx: &Context, path: &Path, scenario: &dyn AnyScenario, what: &str) -> Result<()> {
     if Scenario::of(scenario).is_some_and(Scenario::is_in_real_time) {
         let message = format!("{}: {what} needs runs that repeat, and runs in real time do not", path.display());
         return Err(Failure::input(message, "choose time = \"simulated\" or \"told\" in [config]"));
     }
-    check(path, scenario)
+    check(cx, path, scenario)
 }
 
 /// Asks once about the programs of all scenarios that were found in a folder.
-pub(super) fn confirm<'a>(found: impl Iterator<Item = &'a PathBuf>) -> Result<()> {
-    let loaded = found.filter_map(|path| files::load(path).ok());
+pub(super) fn confirm<'a>(cx: &Context, found: impl Iterator<Item = &'a PathBuf>) -> Result<()> {
+    let loaded = found.filter_map(|path| files::load(cx, path).ok());
     let scenarios: Vec<_> = loaded.filter(|scenario| Scenario::of(&**scenario).is_some()).collect();
     consent::obtain(scenarios.iter().filter_map(|scenario| Scenario::of(&**scenario)))
 }

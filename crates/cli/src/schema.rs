@@ -1,6 +1,6 @@
 //! `faultlab schema`: the JSON Schema of scenario files.
 
-use super::{Exit, catalogue, output};
+use super::{Context, Exit, output};
 
 /// Print the JSON Schema of scenario files, for editors
 ///
@@ -9,8 +9,8 @@ use super::{Exit, catalogue, output};
 #[derive(clap::Args)]
 pub(super) struct Arguments {}
 
-pub(super) fn run(_: &Arguments) -> super::Result {
-    let schema = faultlab_scenario::catalogue_schema(catalogue::all());
+pub(super) fn run(cx: &Context, _: &Arguments) -> super::Result {
+    let schema = faultlab_scenario::catalogue_schema(&cx.patterns);
     let text = serde_json::to_string_pretty(&schema).expect("a schema is plain data");
     output::data(&(text + "\n"))?;
     Ok(Exit::Passed)

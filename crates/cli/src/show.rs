@@ -2,7 +2,7 @@
 
 use super::files::{Batch, Place, carried};
 use super::output::Failure;
-use super::{Exit, files, output};
+use super::{Context, Exit, files, output};
 use std::path::PathBuf;
 
 /// Print a scenario file, or copy it
@@ -23,13 +23,13 @@ pub(super) struct Arguments {
     out: Option<PathBuf>,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let text = files::inspect(&arguments.file)?.text();
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let text = files::inspect(cx, &arguments.file)?.text();
     // The schema lies beside the original, and a copy would point to nothing.
     let lines = text.split_inclusive('\n').skip_while(|line| line.starts_with("#:schema"));
     let text: String = lines.collect();
-    let starts_programs = carried::starts_programs(files::file_of(&arguments.file));
-    let needed = if starts_programs { carried::needed_by(&text) } else { Vec::new() };
+    let starts_programs = carried::starts_programs(cx, files::file_of(&arguments.file));
+    let needed = if starts_programs { carried::needed_by(cx, &text) } else { Vec::new() };
     let names = needed.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
     let Some(place) = &arguments.out else {
         output::data(&text)?;
@@ -44,7 +44,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         let message = format!("the scenario cannot have the name {}", place.display());
         return Err(Failure::input(message, "choose a name that ends in .toml"));
     }
-    let mut batch = Batch::at(folder, Place::Named)?;
+    let mut batch = Batch::at(cx, folder, Place::Named)?;
     batch.put(&name, &text)?;
     needed.iter().try_for_each(|(name, text)| batch.put(name, text))?;
     batch.finish()?;

@@ -3,7 +3,7 @@
 use super::files::{self, Batch, Place};
 use super::numbers::{count, jobs, moment};
 use super::output::{self, BOLD, DIM, Failure, styled};
-use super::{Exit, interrupt, programs, progress, text};
+use super::{Context, Exit, interrupt, programs, progress, text};
 use faultlab_ops::{self as ops, Loaded, Progress};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions};
@@ -59,15 +59,15 @@ pub(super) struct Arguments {
     json: bool,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let loaded = files::open_plan(&arguments.file, arguments.seed, arguments.class, arguments.order)?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let loaded = files::open_plan(cx, &arguments.file, arguments.seed, arguments.class, arguments.order)?;
     programs::prepare_plan(loaded.scenario(), arguments.seed, false)?;
-    programs::check_repeatable(&arguments.file, loaded.scenario(), "shrinking")?;
-    let place = place(arguments, loaded.scenario());
+    programs::check_repeatable(cx, &arguments.file, loaded.scenario(), "shrinking")?;
+    let place = place(cx, arguments, loaded.scenario());
     files::keep_inputs(&place, &[&arguments.file])?;
     let kind = if arguments.out.is_some() { Place::Named } else { Place::Results };
     let card_place = place.with_extension("failure.txt");
-    let batch = open(&place, &card_place, kind)?;
+    let batch = open(cx, &place, &card_place, kind)?;
     let plan = loaded.plan();
     let within = time_limit(&*plan, arguments.within);
     let begun = Instant::now();
@@ -84,12 +84,12 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     options.runs = arguments.runs;
     let found = ops::shrink(&loaded, &options, &mut progress::control(arguments.jobs).with_progress(follow));
     bar.finish_and_clear();
-    let shrunk = found.map_err(|failure| with_advice(arguments, &*plan, failure))?;
+    let shrunk = found.map_err(|failure| with_advice(cx, arguments, &*plan, failure))?;
     let document = programs::portable(shrunk.document.clone(), &place).text(&remarks(arguments, &*plan, &shrunk));
     // The card takes another run, and a CI job that has sent SIGTERM may not wait for it.
     let written = write(batch, &place, &document);
-    let card = card(loaded.pattern(), &shrunk, &place);
-    let written = written.and_then(|()| card.iter().try_for_each(|card| files::write_at(&card_place, kind, card)));
+    let card = card(cx, loaded.pattern(), &shrunk, &place);
+    let written = written.and_then(|()| card.iter().try_for_each(|card| files::write_at(cx, &card_place, kind, card)));
     match arguments.json {
         true => output::data(&json(arguments, &loaded, &shrunk, &place))?,
         false => {
@@ -102,7 +102,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     }
     // What was found is printed even if there is no room to write it down.
     written?;
-    output::note(&written_to(&place));
+    output::note(&written_to(cx, &place));
     Ok(Exit::Passed)
 }
 
@@ -127,24 +127,24 @@ fn time_limit(scenario: &dyn AnyScenario, wanted: Option<u64>) -> Duration {
 }
 
 /// How the property breaks in what is left.
-fn card(pattern: &dyn AnyPattern, shrunk: &Shrunk, place: &Path) -> Option<String> {
+fn card(cx: &Context, pattern: &dyn AnyPattern, shrunk: &Shrunk, place: &Path) -> Option<String> {
     let scenario = pattern.load("shrunk", &shrunk.document.text(&[])).ok()?;
     let report = scenario.run(&RunOptions { trace: true, ..RunOptions::default() });
     let failure = report.failures.iter().find(|failure| failure.property == shrunk.property)?;
-    Some(text::card(&*scenario, &report, failure, &text::replay(place, "")))
+    Some(text::card(cx, &*scenario, &report, failure, &text::replay_written(cx, place)))
 }
 
 /// Makes sure before the search that the scenario and its card have a place. The card of an earlier scenario goes with that.
-fn open(place: &Path, card: &Path, kind: Place) -> super::Result<Batch> {
+fn open(cx: &Context, place: &Path, card: &Path, kind: Place) -> super::Result<Batch> {
     if place.file_name().is_none() || place.is_dir() {
         return Err(Failure::input(format!("{} is not a file", place.display()), "give --out the name of a file"));
     }
     let (folder, card_name) = files::split(card)?;
     match kind {
-        Place::Named => [place, card].into_iter().try_for_each(files::check_file)?,
-        _ => files::check_results(folder, |name| place.ends_with(name) || name == card_name)?,
+        Place::Named => [place, card].into_iter().try_for_each(|place| files::check_file(cx, place))?,
+        _ => files::check_results(cx, folder, |name| place.ends_with(name) || name == card_name)?,
     }
-    let mut batch = Batch::at(folder, kind)?;
+    let mut batch = Batch::at(cx, folder, kind)?;
     batch.without(&card_name);
     Ok(batch)
 }
@@ -155,18 +155,18 @@ fn write(mut batch: Batch, place: &Path, document: &str) -> super::Result<()> {
 }
 
 /// A plan in which nothing breaks is named, with the command that looks for another.
-fn with_advice(arguments: &Arguments, plan: &dyn AnyScenario, failure: Failure) -> Failure {
+fn with_advice(cx: &Context, arguments: &Arguments, plan: &dyn AnyScenario, failure: Failure) -> Failure {
     let Failure::Shrink(ShrinkError::NothingBreaks) = failure else { return failure };
-    let sweep = text::command("sweep", &arguments.file, "");
+    let sweep = text::command(cx, "sweep", &arguments.file, "");
     let help =
         format!("seed {} of class `{}` passes: `{sweep}` can find seeds that fail", plan.seed(), arguments.class);
     Failure::input(failure.message(), help)
 }
 
 /// Beside the results of `run`, unless the command names a place.
-fn place(arguments: &Arguments, scenario: &dyn AnyScenario) -> PathBuf {
+fn place(cx: &Context, arguments: &Arguments, scenario: &dyn AnyScenario) -> PathBuf {
     arguments.out.clone().unwrap_or_else(|| {
-        let folder = Path::new("out").join(scenario.pattern()).join(files::results_of(&arguments.file));
+        let folder = Path::new("out").join(scenario.pattern()).join(files::results_of(cx, &arguments.file));
         folder.join("shrunk.toml")
     })
 }
@@ -222,9 +222,9 @@ fn summary(shrunk: &Shrunk, took: Duration) -> String {
     )
 }
 
-fn written_to(place: &Path) -> String {
+fn written_to(cx: &Context, place: &Path) -> String {
     let name = styled(BOLD, &place.display().to_string());
-    format!("Wrote {name}\n{} {}", styled(DIM, "Replay"), text::replay(place, ""))
+    format!("Wrote {name}\n{} {}", styled(DIM, "Replay"), text::replay_written(cx, place))
 }
 
 fn json(arguments: &Arguments, loaded: &Loaded, shrunk: &Shrunk, place: &Path) -> String {

@@ -7,7 +7,7 @@ use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
 use super::run::ci;
 use super::sweep_report::{self, Explanation, Shown};
-use super::{Exit, files, interrupt, junit, programs, progress};
+use super::{Context, Exit, files, interrupt, junit, programs, progress};
 use faultlab_ops::Limits;
 use faultlab_ops::sweep::{self, Swept};
 use faultlab_ops::{Loaded, Progress};
@@ -124,20 +124,20 @@ pub(super) fn seeds(from: u64, count: u64) -> super::Result<Range<u64>> {
     Ok(from..end)
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     #[allow(clippy::disallowed_methods, reason = "the command may read the environment")]
     let variable = |name: &str| std::env::var(name).ok();
     let part = arguments.shard.map(|part| part.resolve(&variable)).transpose()?;
     let arguments = &Arguments { part, ..arguments.clone() };
-    let files = files::with_variants(vec![arguments.file.clone()]);
-    junit::begin(arguments.junit.as_deref(), &files)?;
+    let files = files::with_variants(cx, vec![arguments.file.clone()]);
+    junit::begin(cx, arguments.junit.as_deref(), &files)?;
     // Several sweeps are compared, so each has a line.
     let quiet = arguments.quiet || files.len() > 1 && !arguments.json && !arguments.verbose;
     let mut worst = Exit::Passed;
     for (index, file) in files.iter().enumerate() {
-        let result = one(&Arguments { file: file.clone(), quiet, ..arguments.clone() });
+        let result = one(cx, &Arguments { file: file.clone(), quiet, ..arguments.clone() });
         let test = result.as_ref().map(|(_, test)| test.clone());
-        junit::note(index, test.unwrap_or_else(|failure| ci::Outcome::of(file, Err(failure))));
+        junit::note(index, test.unwrap_or_else(|failure| ci::Outcome::of(cx, file, Err(failure))));
         worst = worst.max(result?.0);
         if interrupt::asked() {
             break;
@@ -147,13 +147,13 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 }
 
 /// Sweeps the seeds of one scenario or variant.
-fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
-    let loaded = files::open_plan(&arguments.file, None, Class::Written, arguments.order)?;
+fn one(cx: &Context, arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
+    let loaded = files::open_plan(cx, &arguments.file, None, Class::Written, arguments.order)?;
     let scenario = loaded.scenario();
-    programs::check_repeatable(&arguments.file, scenario, "a sweep")?;
+    programs::check_repeatable(cx, &arguments.file, scenario, "a sweep")?;
     let fresh = arguments.fresh || !can_continue(scenario);
-    let folder = folder(arguments, scenario);
-    files::check_results(&folder, |name| name != journal::NAME)?;
+    let folder = folder(cx, arguments, scenario);
+    files::check_results(cx, &folder, |name| name != journal::NAME)?;
     let (mix, count) = if arguments.crash_points {
         let left = programs::crash_points(&arguments.file, scenario, arguments.from)?;
         (Mix::only(Class::Written), arguments.seeds.map_or(left, |seeds| seeds.min(left)))
@@ -170,10 +170,10 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     options.fail_fast = arguments.fail_fast;
     let mut earlier = Swept::begin(&loaded, &options, &Limits::default())?;
     let mut count = |outcome| earlier.add(&outcome).expect("a journal has its seeds in order");
-    let (mut journal, left) = Journal::open(&folder, &header, scenario, fresh, &mut count)?;
+    let (mut journal, left) = Journal::open(cx, &folder, &header, scenario, fresh, &mut count)?;
     // The summary of fewer seeds would pass for that of this sweep, if it is interrupted.
     if fresh || !left.is_empty() {
-        sweep_report::forget(&folder)?;
+        sweep_report::forget(cx, &folder)?;
     }
     let done = earlier.tally.verdicts().seeds;
     options.earlier = Some(earlier);
@@ -188,7 +188,7 @@ fn one(arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)> {
     let swept = work(&loaded, &options, arguments.jobs, &bar, &mut journal);
     bar.finish_and_clear();
     let swept = swept?;
-    finish(arguments, scenario, mix, &header, &swept, (swept.tally.verdicts().seeds - done, begun.elapsed()))
+    finish(cx, arguments, scenario, mix, &header, &swept, (swept.tally.verdicts().seeds - done, begun.elapsed()))
 }
 
 /// A program may have changed although its scenario has not, so earlier results say nothing about it.
@@ -219,8 +219,8 @@ fn header(
     })
 }
 
-fn folder(arguments: &Arguments, scenario: &dyn AnyScenario) -> PathBuf {
-    let folder = arguments.out.join(scenario.pattern()).join(files::results_of(&arguments.file));
+fn folder(cx: &Context, arguments: &Arguments, scenario: &dyn AnyScenario) -> PathBuf {
+    let folder = arguments.out.join(scenario.pattern()).join(files::results_of(cx, &arguments.file));
     match arguments.part {
         Some((part, parts)) => folder.join(format!("sweep-{part}of{parts}")),
         None => folder.join("sweep"),
@@ -259,6 +259,7 @@ fn work(
 }
 
 fn finish(
+    cx: &Context,
     arguments: &Arguments,
     scenario: &dyn AnyScenario,
     mix: Mix,
@@ -269,10 +270,11 @@ fn finish(
     let subject = Subject::from(header);
     let tally = &swept.tally;
     let complete = !swept.was_interrupted;
-    let explain = || Explanation::of(&arguments.file, scenario, (mix, arguments.order), subject.from, tally);
+    let explain = || Explanation::of(cx, &arguments.file, scenario, (mix, arguments.order), subject.from, tally);
     let explanation = if complete { explain() } else { Explanation::default() };
-    let folder = folder(arguments, scenario);
+    let folder = folder(cx, arguments, scenario);
     let shown = Shown {
+        cx,
         file: &arguments.file,
         version: &header.version,
         subject: &subject,
@@ -304,7 +306,7 @@ fn finish(
 }
 
 fn write(shown: &Shown<'_>, png: bool) -> super::Result<()> {
-    let mut batch = Batch::new(shown.folder)?;
+    let mut batch = Batch::new(shown.cx, shown.folder)?;
     sweep_report::add(&mut batch, shown, png)?;
     batch.finish()
 }

@@ -5,16 +5,16 @@
 //! because it was computed and not met by chance.
 
 use super::output::{self, Failure, GOOD, styled};
-use super::{Exit, diff, files, interrupt};
+use super::{Context, Exit, diff, files, interrupt};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{Class, Orders};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// Runs the scenario again in a fresh process and compares its trace and its digest with those in `folder`.
-pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder: &Path) -> super::Result {
+pub(super) fn verify(cx: &Context, scenario: &Path, seed: u64, drawn: (Class, Orders), folder: &Path) -> super::Result {
     let again = faultlab_ptrace::Folder::new().map_err(|trouble| failed(&trouble.to_string()))?;
-    let trace = run_again(scenario, seed, drawn, &again.path().join("out"))?;
+    let trace = run_again(cx, scenario, seed, drawn, &again.path().join("out"))?;
     let first = folder.join("trace.jsonl");
     let found = diff::compare(&first, &trace)?;
     // A trace ends at its limit, but the digest covers the whole run.
@@ -25,7 +25,7 @@ pub(super) fn verify(scenario: &Path, seed: u64, drawn: (Class, Orders), folder:
         output::note(&styled(GOOD, &text));
         return Ok(Exit::Passed);
     }
-    let cause = match Scenario::of(&*files::load(scenario)?) {
+    let cause = match Scenario::of(&*files::load(cx, scenario)?) {
         Some(_) => {
             "the program uses something that is not simulated, such as the inode of a file, or a file outside its folder"
         }
@@ -46,7 +46,13 @@ fn failed(what: &str) -> Failure {
 }
 
 /// The trace of a second run, in a process of its own.
-fn run_again(scenario: &Path, seed: u64, (class, orders): (Class, Orders), out: &Path) -> super::Result<PathBuf> {
+fn run_again(
+    cx: &Context,
+    scenario: &Path,
+    seed: u64,
+    (class, orders): (Class, Orders),
+    out: &Path,
+) -> super::Result<PathBuf> {
     let program = std::env::current_exe().map_err(|error| failed(&error.to_string()))?;
     let mut command = Command::new(program);
     command
@@ -65,12 +71,12 @@ fn run_again(scenario: &Path, seed: u64, (class, orders): (Class, Orders), out: 
             "--out",
         ])
         .arg(out)
-        .args(files::changes::all().iter().map(|change| format!("--set={change}")))
+        .args(cx.changes.iter().map(|change| format!("--set={change}")))
         .env("FAULTLAB_VERIFY", "another environment")
         .stdout(Stdio::null())
         .stderr(Stdio::piped());
     let output = interrupt::run(&mut command).map_err(|error| failed(&error.to_string()))?;
     let find = |folder: &Path| std::fs::read_dir(folder).ok()?.next()?.ok().map(|entry| entry.path());
-    let trace = find(out).map(|pattern| pattern.join(files::results_of(scenario)).join("trace.jsonl"));
+    let trace = find(out).map(|pattern| pattern.join(files::results_of(cx, scenario)).join("trace.jsonl"));
     trace.ok_or_else(|| failed(&String::from_utf8_lossy(&output.stderr)))
 }

@@ -9,12 +9,11 @@ use std::sync::Mutex;
 const COMMAND: &str = "faultlab lab";
 
 /// Where the lab's output goes.
-#[derive(Debug)]
 pub struct Console {
     /// How the reader calls the lab.
     pub(super) command: &'static str,
     /// Reads the gettext files with the lessons' texts in Chinese.
-    pub(super) chinese: fn() -> Vec<String>,
+    pub(super) chinese: Box<dyn Fn() -> Vec<String> + Sync>,
     /// Standard output and standard error, if they are kept and not printed.
     kept: Option<Mutex<[String; 2]>>,
 }
@@ -22,13 +21,13 @@ pub struct Console {
 impl Console {
     /// The terminal of a reader who calls the lab by this command.
     pub fn new(command: &'static str) -> Self {
-        Self { command, chinese: Vec::new, kept: None }
+        Self { command, chinese: Box::new(Vec::new), kept: None }
     }
 
     /// The same for a reader who may ask for Chinese. The function reads the gettext files.
     #[must_use]
-    pub fn with_chinese(self, chinese: fn() -> Vec<String>) -> Self {
-        Self { chinese, ..self }
+    pub fn with_chinese(self, chinese: impl Fn() -> Vec<String> + Sync + 'static) -> Self {
+        Self { chinese: Box::new(chinese), ..self }
     }
 
     /// A console that keeps the output, without colours.

@@ -6,20 +6,25 @@ use crate::files::{self, Batch};
 use crate::numbers::count;
 use crate::output::{self, BOLD, styled};
 use crate::sweep_report::undrawable;
-use crate::{Exit, interrupt};
+use crate::{Context, Exit, interrupt};
 use faultlab_render::charts::{self, Format, Rate, Rates};
 use faultlab_scenario::{AnyPattern, Bug};
 use serde_json::{Value, json};
 
 /// Measures one row after the other, and shows them.
-pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::Result {
+pub(super) fn show(
+    cx: &Context,
+    arguments: &Arguments,
+    pattern: &dyn AnyPattern,
+    planted: &[Option<Bug>],
+) -> crate::Result {
     let folder = arguments.out.join(pattern.name()).join("bugs");
     // Made before hours of work, not after them.
-    files::check_results(&folder, |_| true)?;
-    let batch = Batch::new(&folder)?;
+    files::check_results(cx, &folder, |_| true)?;
+    let batch = Batch::new(cx, &folder)?;
     let mut lines = Vec::new();
     for bug in planted.iter().take_while(|_| !interrupt::asked()) {
-        lines.push(line(arguments, pattern, *bug)?);
+        lines.push(line(cx, arguments, pattern, *bug)?);
     }
     let interrupted = interrupt::asked();
     let board = json_of(arguments, pattern, &lines);
@@ -84,7 +89,7 @@ fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> V
         "pattern": pattern.name(),
         "seeds": arguments.seeds,
         "from": arguments.from,
-        "mix": arguments.mix().to_string(),
+        "mix": arguments.mix(pattern).to_string(),
         "order": arguments.order.to_string(),
         "rows": lines.iter().map(line).collect::<Vec<_>>(),
     })
@@ -122,7 +127,7 @@ fn rates(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Rat
             "faultlab bugs {}  ·  at most {} each  ·  {}  ·  order {}  ·  Faultlab {}",
             pattern.name(),
             count(arguments.seeds, "seed"),
-            arguments.mix(),
+            arguments.mix(pattern),
             arguments.order,
             env!("CARGO_PKG_VERSION")
         ),

@@ -23,7 +23,7 @@ pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[O
     for bug in planted.iter().flatten() {
         let scenario = scenario(pattern, Some(bug))?;
         let orders = arguments.compare.iter();
-        let rows = orders.map(|orders| row(arguments, &*scenario, Some(*bug), *orders).0).collect();
+        let rows = orders.map(|orders| row(arguments, pattern, &*scenario, Some(*bug), *orders).0).collect();
         // A line that was interrupted compares nothing.
         if interrupt::asked() {
             break;
@@ -116,7 +116,7 @@ fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> V
         "pattern": pattern.name(),
         "seeds": arguments.seeds,
         "from": arguments.from,
-        "mix": arguments.mix().to_string(),
+        "mix": arguments.mix(pattern).to_string(),
         "orders": arguments.compare.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "rows": lines.iter().map(line).collect::<Vec<_>>(),
         "against_the_first": (1..arguments.compare.len()).map(summary).collect::<Vec<_>>(),

@@ -9,7 +9,7 @@ use super::numbers::{how_many, jobs};
 use super::output::{self, Failure};
 use super::progress::{self, threads};
 use super::sweep::seeds;
-use super::{Exit, catalogue, interrupt};
+use super::{Context, Exit, interrupt};
 use faultlab_core::engine::trace::RecordKind;
 use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, nearest};
 use faultlab_search::explore::mix::Mix;
@@ -84,8 +84,8 @@ pub(super) struct Arguments {
 }
 
 impl Arguments {
-    fn mix(&self) -> Mix {
-        self.mix.unwrap_or_else(|| catalogue::mix(&self.pattern))
+    fn mix(&self, pattern: &dyn AnyPattern) -> Mix {
+        self.mix.unwrap_or_else(|| Mix::of(pattern))
     }
 }
 
@@ -112,13 +112,13 @@ struct Story {
     operations: usize,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let pattern = pattern(&arguments.pattern)?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let pattern = pattern(cx, &arguments.pattern)?;
     let planted = planted(pattern, &arguments.bug)?;
     seeds(arguments.from, arguments.seeds)?;
     interrupt::listen();
     match arguments.compare.is_empty() {
-        true => board::show(arguments, pattern, &planted),
+        true => board::show(cx, arguments, pattern, &planted),
         false => compare::show(arguments, pattern, &planted),
     }
 }
@@ -131,9 +131,9 @@ fn our_fault<'r>(rows: impl Iterator<Item = &'r Row>) -> Option<Exit> {
     Some(Exit::OurFault)
 }
 
-fn pattern(name: &str) -> super::Result<&'static dyn AnyPattern> {
-    catalogue::all().iter().copied().find(|pattern| pattern.name() == name).ok_or_else(|| {
-        let names: Vec<_> = catalogue::all().iter().map(|pattern| pattern.name()).collect();
+fn pattern(cx: &Context, name: &str) -> super::Result<&'static dyn AnyPattern> {
+    cx.patterns.iter().copied().find(|pattern| pattern.name() == name).ok_or_else(|| {
+        let names: Vec<_> = cx.patterns.iter().map(|pattern| pattern.name()).collect();
         let help = match nearest(name, names.iter().copied()) {
             Some(best) => format!("did you mean `{best}`?"),
             None => format!("the patterns are: {}", names.join(", ")),
@@ -163,7 +163,13 @@ fn planted(pattern: &dyn AnyPattern, names: &[String]) -> super::Result<Vec<Opti
 }
 
 /// Sweeps one row of the table, and tells how long it took.
-fn row(arguments: &Arguments, scenario: &dyn AnyScenario, bug: Option<Bug>, orders: Orders) -> (Row, Duration) {
+fn row(
+    arguments: &Arguments,
+    pattern: &dyn AnyPattern,
+    scenario: &dyn AnyScenario,
+    bug: Option<Bug>,
+    orders: Orders,
+) -> (Row, Duration) {
     // A false alarm is looked for under all seeds.
     let enough = if arguments.full || bug.is_none() { u64::MAX } else { ENOUGH };
     let seeds = arguments.from..arguments.from + arguments.seeds;
@@ -171,19 +177,26 @@ fn row(arguments: &Arguments, scenario: &dyn AnyScenario, bug: Option<Bug>, orde
     let bar = progress::seeds(arguments.seeds, 0, false);
     let begun = Instant::now();
     let name = bug.map_or("nothing planted", |bug| bug.name);
-    let row = scoreboard::measure(scenario, bug, (arguments.mix(), orders), &effort, &interrupt::asked, &mut |found| {
-        bar.inc(1);
-        bar.set_message(format!("{name}: {found} found"));
-    });
+    let row = scoreboard::measure(
+        scenario,
+        bug,
+        (arguments.mix(pattern), orders),
+        &effort,
+        &interrupt::asked,
+        &mut |found| {
+            bar.inc(1);
+            bar.set_message(format!("{name}: {found} found"));
+        },
+    );
     bar.finish_and_clear();
     (row, begun.elapsed())
 }
 
 /// One line of the scoreboard.
-fn line(arguments: &Arguments, pattern: &dyn AnyPattern, bug: Option<Bug>) -> super::Result<Line> {
+fn line(cx: &Context, arguments: &Arguments, pattern: &dyn AnyPattern, bug: Option<Bug>) -> super::Result<Line> {
     let scenario = scenario(pattern, bug.as_ref())?;
-    let (row, took) = row(arguments, &*scenario, bug, arguments.order);
-    let shrunk = if arguments.shrink { shrunk(arguments, pattern, &*scenario, &row) } else { None };
+    let (row, took) = row(arguments, pattern, &*scenario, bug, arguments.order);
+    let shrunk = if arguments.shrink { shrunk(cx, arguments, pattern, &*scenario, &row) } else { None };
     Ok(Line { row, took, shrunk })
 }
 
@@ -198,7 +211,13 @@ fn scenario(pattern: &dyn AnyPattern, bug: Option<&Bug>) -> super::Result<Box<dy
 }
 
 /// The failure with the fewest events, shrunk, beside the hand-written scenario that shows the same bug.
-fn shrunk(arguments: &Arguments, pattern: &dyn AnyPattern, scenario: &dyn AnyScenario, row: &Row) -> Option<Shrunk> {
+fn shrunk(
+    cx: &Context,
+    arguments: &Arguments,
+    pattern: &dyn AnyPattern,
+    scenario: &dyn AnyScenario,
+    row: &Row,
+) -> Option<Shrunk> {
     let (property, counts) = row.catcher()?;
     let example = counts.fewest_events.as_ref()?;
     let plan = scenario.draw(example.class, arguments.order, example.seed);
@@ -210,7 +229,8 @@ fn shrunk(arguments: &Arguments, pattern: &dyn AnyPattern, scenario: &dyn AnySce
     let left = Story::of(&*pattern.load("shrunk", &found.document.text(&[])).ok()?)?;
     let file = row.bug.map(|bug| arguments.scenarios.join(bug.scenario)).filter(|file| file.is_file());
     // A file of another pattern shows nothing about this bug, and could start a program.
-    let written = file.and_then(|file| files::load(&file).ok()).filter(|written| written.pattern() == pattern.name());
+    let written =
+        file.and_then(|file| files::load(cx, &file).ok()).filter(|written| written.pattern() == pattern.name());
     let by_hand = written.and_then(|written| Story::of(&*written));
     Some(Shrunk { left, by_hand, cost, took })
 }

@@ -41,7 +41,7 @@ pub(super) fn table(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Li
 
 /// What was measured, in a line.
 pub(super) fn facts(arguments: &Arguments, pattern: &dyn AnyPattern, order: &str) -> String {
-    let (seeds, mix) = (count(arguments.seeds, "seed"), arguments.mix());
+    let (seeds, mix) = (count(arguments.seeds, "seed"), arguments.mix(pattern));
     format!("{}, at most {seeds} each from {}, {mix}, order {order}", pattern.name(), arguments.from)
 }
 

@@ -1,18 +1,16 @@
 //! `faultlab cap`: the same clients and the same partition for several stores.
 //!
-//! The experiment is in `faultlab_ops::api::cap`. Here `table`, `picture` and `page` show it, and `study` compares it with the theory.
+//! The experiment is in `faultlab_ops::api::cap`. Here `table`, `picture` and `page` show it.
 
 mod page;
 mod picture;
-mod study;
-mod table;
 
-pub(super) use study::MODEL;
+mod table;
 
 use super::explorer::{self, Ready};
 use super::files::Batch;
 use super::output::{self, Failure};
-use super::{Exit, Result, catalogue};
+use super::{Context, Exit, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_ops::api::cap::{Experiment, OpOutcome, Run, STORES, Store, TRACED};
@@ -69,7 +67,7 @@ pub(super) struct Arguments {
 
 const PAGE: &str = "index.html";
 
-pub(super) fn run(arguments: &Arguments) -> Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
     let Arguments { partition, sites, minority, latency, detection, seed, .. } = *arguments;
     let experiment = &Experiment { partition, sites, minority, latency, detection, seed };
     if let Some((message, help)) = experiment.problem() {
@@ -77,7 +75,7 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     }
     let requests = experiment.requests();
     let run = |store: &'static Store| {
-        store.run(catalogue::all(), experiment, &requests).map_err(|error| Failure::Scenario(Box::new(error)))
+        store.run(&cx.patterns, experiment, &requests).map_err(|error| Failure::Scenario(Box::new(error)))
     };
     let runs = STORES.iter().map(run).collect::<Result<Vec<_>>>()?;
     match arguments.json {
@@ -86,7 +84,7 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     }
     if !arguments.no_files {
         let folder = arguments.out.join("cap");
-        write(&folder, experiment, &runs)?;
+        write(cx, &folder, experiment, &runs)?;
         output::note(&format!("Wrote {}, and the scenario of each store beside it", folder.join(PAGE).display()));
         if arguments.open {
             explorer::open(&folder.join(PAGE));
@@ -107,14 +105,14 @@ fn exit(run: &Run) -> Exit {
     exit
 }
 
-fn write(folder: &Path, experiment: &Experiment, runs: &[Run]) -> Result<()> {
-    let mut batch = Batch::new(folder)?;
+fn write(cx: &Context, folder: &Path, experiment: &Experiment, runs: &[Run]) -> Result<()> {
+    let mut batch = Batch::new(cx, folder)?;
     let picture = picture::draw(experiment, runs);
     batch.put(PAGE, page::html(experiment, runs, &picture))?;
     batch.put("cap.svg", picture)?;
     for run in runs {
         batch.put(&format!("{}.toml", run.store.name), &run.text)?;
-        if let Some(ready) = Ready::new(&*run.scenario, &TRACED, &run.report, None, || None) {
+        if let Some(ready) = Ready::new(cx, &*run.scenario, &TRACED, &run.report, None, || None) {
             batch.put(&format!("{}.html", run.store.name), ready.page())?;
         }
     }

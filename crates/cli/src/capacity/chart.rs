@@ -3,14 +3,19 @@
 use super::{Arguments, report};
 use crate::files::Batch;
 use crate::output::Failure;
-use crate::{Result, text};
+use crate::{Context, Result, text};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_ops::capacity::{Answer, Capacity, Trial, Unit};
 use faultlab_render::charts::{self, Format, Objective, Probes};
 use faultlab_scenario::Expectation;
 
 /// Adds the chart, and returns the name of its file. An objective without a number has none.
-pub(super) fn add(batch: &mut Batch, findings: &Capacity, arguments: &Arguments) -> Result<Option<&'static str>> {
+pub(super) fn add(
+    cx: &Context,
+    batch: &mut Batch,
+    findings: &Capacity,
+    arguments: &Arguments,
+) -> Result<Option<&'static str>> {
     let Capacity { setting, written, .. } = findings;
     if written.expectations.is_empty() {
         return Ok(None);
@@ -20,7 +25,7 @@ pub(super) fn add(batch: &mut Batch, findings: &Capacity, arguments: &Arguments)
         title: written.title.clone(),
         origin: format!(
             "{}  ·  Faultlab {}",
-            text::command("capacity", &arguments.file, &vary),
+            text::command(cx, "capacity", &arguments.file, &vary),
             env!("CARGO_PKG_VERSION")
         ),
         across: format!("{}{}", setting.key.as_deref().unwrap_or("requests"), setting.unit.axis()),

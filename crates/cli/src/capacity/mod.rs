@@ -4,7 +4,7 @@ mod chart;
 pub(super) mod report;
 
 use super::files::{self, Batch};
-use super::{Result, json, numbers, output, programs, progress};
+use super::{Context, Result, json, numbers, output, programs, progress};
 use faultlab_core::engine::Rate;
 use faultlab_ops as ops;
 use faultlab_ops::api::results;
@@ -60,28 +60,29 @@ pub(super) struct Arguments {
     jobs: Option<u32>,
 }
 
-pub(super) fn run(arguments: &Arguments) -> Result {
-    let loaded = files::open(&arguments.file)?;
-    programs::check(&arguments.file, loaded.scenario())?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
+    let loaded = files::open(cx, &arguments.file)?;
+    programs::check(cx, &arguments.file, loaded.scenario())?;
     let mut options = ops::capacity::Options::default();
     options.vary.clone_from(&arguments.vary);
     options.rate = arguments.rate;
     options.lose.clone_from(&arguments.lose);
     options.seeds = arguments.seeds;
-    let folder = arguments.out.join(loaded.pattern().name()).join(files::results_of(&arguments.file)).join("capacity");
-    files::check_results(&folder, |_| !arguments.no_files)?;
+    let folder =
+        arguments.out.join(loaded.pattern().name()).join(files::results_of(cx, &arguments.file)).join("capacity");
+    files::check_results(cx, &folder, |_| !arguments.no_files)?;
     let findings = ops::capacity(&loaded, &options, &mut progress::counting_runs(arguments.jobs))?;
     let data = results::capacity::json(&findings);
     let mut drawn = None;
     if !arguments.no_files {
-        let mut batch = Batch::new(&folder)?;
+        let mut batch = Batch::new(cx, &folder)?;
         batch.put("capacity.json", json::pretty(&data))?;
-        drawn = chart::add(&mut batch, &findings, arguments)?.map(|name| folder.join(name));
+        drawn = chart::add(cx, &mut batch, &findings, arguments)?.map(|name| folder.join(name));
         batch.finish()?;
     }
     match arguments.json {
         true => output::data(&json::line(&data))?,
-        false => output::result(&report::text(&findings, Some(&arguments.file), drawn.as_deref()))?,
+        false => output::result(&report::text(cx, &findings, Some(&arguments.file), drawn.as_deref()))?,
     }
     Ok(findings.verdict().into())
 }

@@ -1,5 +1,6 @@
 //! The answers as text.
 
+use crate::Context;
 use crate::layout::{FACT, fact, one_line, wrapped};
 use crate::numbers::{count, short};
 use crate::output::{BOLD, DIM, styled};
@@ -10,7 +11,7 @@ use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overlo
 use std::fmt::Write as _;
 use std::path::Path;
 
-pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path>) -> String {
+pub(crate) fn text(cx: &Context, findings: &Capacity, file: Option<&Path>, chart: Option<&Path>) -> String {
     let Capacity { setting, written, .. } = findings;
     let mut out = format!("{}\n", styled(BOLD, &one_line(&written.title)));
     let bounds = written.expectations.iter().map(|bound| format!("{} {}", bound.name, bound.bound));
@@ -55,7 +56,7 @@ pub(crate) fn text(findings: &Capacity, file: Option<&Path>, chart: Option<&Path
     out.push('\n');
     out.extend(findings.notes.iter().map(|note| fact("Assumed", &wrapped(note, FACT))));
     out.push_str(&fact("Chart", &chart.map(|chart| chart.display().to_string()).unwrap_or_default()));
-    out.push_str(&fact("Replay", &file.and_then(|file| replay(findings, file)).unwrap_or_default()));
+    out.push_str(&fact("Replay", &file.and_then(|file| replay(cx, findings, file)).unwrap_or_default()));
     out.trim_end().to_owned() + "\n"
 }
 
@@ -198,8 +199,8 @@ fn missed(trial: &Trial) -> String {
 }
 
 /// The command for the first run that fails.
-fn replay(findings: &Capacity, file: &Path) -> Option<String> {
+fn replay(cx: &Context, findings: &Capacity, file: &Path) -> Option<String> {
     let (changes, seed) = findings.first_failure()?;
     let changes: String = changes.iter().map(|change| format!(" --set {}", text::quoted(change))).collect();
-    Some(text::replay(file, &format!("{changes} --seed {seed}")))
+    Some(text::replay(cx, file, &format!("{changes} --seed {seed}")))
 }

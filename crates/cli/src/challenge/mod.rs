@@ -5,7 +5,7 @@
 mod screens;
 
 use super::output::{self, Failure};
-use super::{Exit, catalogue, files};
+use super::{Context, Exit, files};
 use faultlab_ops::api::challenge::{Challenge, Grade};
 use faultlab_ops::api::json;
 use faultlab_render::text::{Dictionary, Locale};
@@ -65,18 +65,18 @@ enum Action {
 
 /// A challenge, and where its answer is.
 struct Entry {
-    name: &'static str,
+    name: String,
     file: PathBuf,
     challenge: Challenge,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let all = all()?;
-    let words = &dictionary(arguments.lang, &all)?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let all = all(cx)?;
+    let words = &dictionary(cx, arguments.lang, &all)?;
     let text = match arguments.action.as_ref().unwrap_or(&Action::List) {
-        Action::List => screens::list(&all, words),
-        Action::Start { name } => start(&choose(all, Some(name))?, words)?,
-        Action::Check { name, json } => return check(&choose(all, name.as_deref())?, *json, words),
+        Action::List => screens::list(cx, &all, words),
+        Action::Start { name } => start(cx, &choose(all, Some(name))?, words)?,
+        Action::Check { name, json } => return check(cx, &choose(all, name.as_deref())?, *json, words),
         Action::Hint { name, solution: true, .. } => screens::solution(&choose(all, name.as_deref())?, words),
         Action::Hint { name, number, .. } => {
             screens::hints(&choose(all, name.as_deref())?, usize::from(*number), words)
@@ -87,32 +87,29 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 }
 
 /// Translates into the language that is asked for, or else into that of the answer that was edited last.
-fn dictionary(asked: Option<Locale>, all: &[Entry]) -> super::Result<Dictionary> {
+fn dictionary(cx: &Context, asked: Option<Locale>, all: &[Entry]) -> super::Result<Dictionary> {
     let mut first_line = [0; IN_CHINESE.len()];
     let last = all.iter().max_by_key(|entry| entry.edited());
     let is_read =
         last.is_some_and(|entry| File::open(&entry.file).and_then(|mut file| file.read_exact(&mut first_line)).is_ok());
     let remembered = if is_read && first_line == IN_CHINESE.as_bytes() { Locale::Chinese } else { Locale::English };
-    match Locale::chosen_or(asked, remembered)
-        .map_err(|why| Failure::input(why, "unset the variable, or pass --lang"))?
-    {
-        Locale::Chinese => Ok(Dictionary::read(catalogue::chinese())),
-        _ => Ok(Dictionary::default()),
-    }
+    let locale = Locale::chosen_or(asked, remembered)
+        .map_err(|why| Failure::input(why, "unset the variable, or pass --lang"))?;
+    Ok(cx.dictionary(locale))
 }
 
 /// The challenges of the book, the easy ones first.
-fn all() -> super::Result<Vec<Entry>> {
+fn all(cx: &Context) -> super::Result<Vec<Entry>> {
     let mut all = Vec::new();
-    for (path, text) in catalogue::book() {
+    for (path, text) in cx.book() {
         let Some(name) = path.strip_prefix("challenges/").and_then(|file| file.strip_suffix(".toml")) else { continue };
         let challenge = Challenge::read(path, text).map_err(mistakes)?;
-        all.push(Entry { name, file: format!("{name}.toml").into(), challenge });
+        all.push(Entry { name: name.to_owned(), file: format!("{name}.toml").into(), challenge });
     }
     if all.is_empty() {
         return Err(Failure::input("this program has no challenges", "use the command `faultlab` itself"));
     }
-    all.sort_by_key(|entry| (entry.challenge.level, entry.name));
+    all.sort_by_key(|entry| (entry.challenge.level, entry.name.clone()));
     Ok(all)
 }
 
@@ -126,25 +123,25 @@ fn choose(all: Vec<Entry>, asked: Option<&str>) -> super::Result<Entry> {
     let path = Path::new(asked);
     let is_file = path.extension().is_some_and(|extension| extension == "toml");
     let name = if is_file { path.file_stem().and_then(|stem| stem.to_str()).unwrap_or(asked) } else { asked };
-    let help = help_for("challenges", name, all.iter().map(|entry| entry.name));
+    let help = help_for("challenges", name, all.iter().map(|entry| &*entry.name));
     let found = all.into_iter().find(|entry| entry.name == name);
     let entry = found.ok_or_else(|| Failure::input(format!("there is no challenge `{name}`"), help))?;
     Ok(if is_file { Entry { file: path.into(), ..entry } } else { entry })
 }
 
 /// An answer that is there already stays as it is.
-fn start(entry: &Entry, words: &Dictionary) -> super::Result<String> {
-    let brief = entry.challenge.brief(catalogue::all()).map_err(mistakes)?;
+fn start(cx: &Context, entry: &Entry, words: &Dictionary) -> super::Result<String> {
+    let brief = entry.challenge.brief(&cx.patterns).map_err(mistakes)?;
     let is_new = fs::symlink_metadata(&entry.file).is_err();
     if is_new {
         let first_line = if words.is_empty() { "" } else { IN_CHINESE };
-        files::write_at(&entry.file, files::Place::Working, format!("{first_line}{}", brief.start))?;
+        files::write_at(cx, &entry.file, files::Place::Working, format!("{first_line}{}", brief.start))?;
     }
     Ok(screens::brief(entry, &brief, is_new, words))
 }
 
-fn check(entry: &Entry, as_json: bool, words: &Dictionary) -> super::Result {
-    let grade = entry.grade()?;
+fn check(cx: &Context, entry: &Entry, as_json: bool, words: &Dictionary) -> super::Result {
+    let grade = entry.grade(cx)?;
     match as_json {
         true => output::data(&json::line(&grade))?,
         false => output::result(&screens::grade(entry, &grade, words))?,
@@ -157,7 +154,7 @@ impl Entry {
         fs::metadata(&self.file).and_then(|file| file.modified()).ok()
     }
 
-    fn grade(&self) -> super::Result<Grade> {
+    fn grade(&self, cx: &Context) -> super::Result<Grade> {
         let name = self.file.display().to_string();
         if !self.file.exists() {
             let help = format!("`faultlab challenge start {}` writes it", self.name);
@@ -168,7 +165,7 @@ impl Entry {
         read.map_err(|error| files::unreadable(&self.file, &error))?;
         let text = faultlab_scenario::text_of(&name, &bytes);
         let text = text.map_err(|wrong| Failure::input(wrong.message, wrong.help))?;
-        self.challenge.grade(catalogue::all(), &name, &text, &mut |_| {}).map_err(mistakes)
+        self.challenge.grade(&cx.patterns, &name, &text, &mut |_| {}).map_err(mistakes)
     }
 }
 

@@ -1,25 +1,26 @@
 //! What `faultlab challenge` prints.
 
 use super::Entry;
+use crate::Context;
 use crate::layout::{FACT, columns, fact, first_hints, one_line, wrapped};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use faultlab_ops::api::challenge::{Brief, Goal, Grade, Outcome};
 use faultlab_render::text::Dictionary;
 use std::fmt::Write as _;
 
-pub(super) fn list(all: &[Entry], words: &Dictionary) -> String {
+pub(super) fn list(cx: &Context, all: &[Entry], words: &Dictionary) -> String {
     let width = all.iter().map(|entry| entry.name.len()).max().unwrap_or(0);
     let mut out = String::new();
     let mut unsolved = Vec::new();
     for entry in all {
-        let is_solved = entry.grade().is_ok_and(|grade| grade.solved);
+        let is_solved = entry.grade(cx).is_ok_and(|grade| grade.solved);
         let state = match (is_solved, entry.file.exists()) {
             (true, _) => styled(GOOD, &padded(&words.tr("solved"), 7)),
             (false, true) => padded(&words.tr("started"), 7),
             (false, false) => "       ".to_owned(),
         };
         if !is_solved {
-            unsolved.push(entry.name);
+            unsolved.push(&entry.name);
         }
         let level = styled(DIM, &padded(&words.tr(entry.challenge.level.word()), 6));
         let _ = writeln!(out, "{:width$}  {level}  {state}  {}", entry.name, words.tr(&entry.challenge.title));

@@ -4,7 +4,8 @@ mod report;
 
 use super::files::{self, Batch, Place};
 use super::numbers::{self, thousands};
-use super::{catalogue, interrupt, output, progress};
+use super::{interrupt, output, progress};
+use crate::Context;
 use faultlab_check::exhaustive::{Options, Progress, Strategy};
 use faultlab_core::engine::{Bytes, Span};
 use faultlab_scenario::Counterexample;
@@ -96,16 +97,16 @@ impl Arguments {
     }
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let path = &arguments.file;
-    let loaded = files::open(path)?;
+    let loaded = files::open(cx, path)?;
     let scenario = loaded.scenario();
-    let folder = arguments.out.join(scenario.pattern()).join(files::results_of(path)).join("check");
+    let folder = arguments.out.join(scenario.pattern()).join(files::results_of(cx, path)).join("check");
     if !arguments.no_files {
         // A long search must not end with no place for its result.
         files::keep_inputs(&folder.join(COUNTEREXAMPLE), &[path])?;
-        files::check_results(&folder, |_| true)?;
-        Batch::new(&folder)?;
+        files::check_results(cx, &folder, |_| true)?;
+        Batch::new(cx, &folder)?;
     }
     let bar = progress::spinner();
     let begun = Instant::now();
@@ -129,9 +130,9 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     bar.finish_and_clear();
     let report = report?;
     let written =
-        report.counterexample.as_ref().filter(|_| !arguments.no_files).map(|found| write(found, path, &folder));
+        report.counterexample.as_ref().filter(|_| !arguments.no_files).map(|found| write(cx, found, path, &folder));
     let files = written.as_ref().and_then(|written| written.as_ref().ok());
-    let checked = Checked { path, scenario, report: &report, limit, files };
+    let checked = Checked { cx, path, scenario, report: &report, limit, files };
     match arguments.json {
         true => output::data(&checked.json())?,
         false => output::result(&checked.text(arguments.verbose))?,
@@ -159,11 +160,11 @@ pub(super) fn resident() -> Option<u64> {
 }
 
 /// Writes the scenario and all that a run of it leaves. Returns its place, and the address of its page.
-fn write(found: &Counterexample, path: &Path, folder: &Path) -> super::Result<(PathBuf, String)> {
+fn write(cx: &Context, found: &Counterexample, path: &Path, folder: &Path) -> super::Result<(PathBuf, String)> {
     let place = folder.join(COUNTEREXAMPLE);
     let text = found.document.text(&[format!("Found by a check of {}:", path.display()), found.to_string()]);
-    files::write_at(&place, Place::Results, &text)?;
-    let scenario = faultlab_scenario::load(catalogue::all(), &place.display().to_string(), &text);
-    let page = super::run::record(&*scenario?, &place, folder)?;
+    files::write_at(cx, &place, Place::Results, &text)?;
+    let scenario = faultlab_scenario::load(&cx.patterns, &place.display().to_string(), &text);
+    let page = super::run::record(cx, &*scenario?, &place, folder)?;
     Ok((place, page))
 }

@@ -3,7 +3,7 @@
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
 use crate::output::{BOLD, styled};
-use crate::{catalogue, text};
+use crate::{Context, text};
 use faultlab_check::Verdict;
 use faultlab_check::exhaustive::{Coverage, Ending};
 use faultlab_scenario::{AnyScenario, CheckReport, CheckStage, Counterexample};
@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 /// A check that is over.
 pub(super) struct Checked<'a> {
+    pub(super) cx: &'a Context,
     pub(super) path: &'a Path,
     pub(super) scenario: &'a dyn AnyScenario,
     pub(super) report: &'a CheckReport,
@@ -92,7 +93,7 @@ impl Checked<'_> {
     fn violation(&self, found: &Counterexample) -> String {
         let mut out = paragraph("Violated", &format!("{}: {}", found.property, found.seen));
         // The counterexample has the settings of the file without its faults.
-        let run = faultlab_scenario::load(catalogue::all(), "the counterexample", &found.document.text(&[]));
+        let run = faultlab_scenario::load(&self.cx.patterns, "the counterexample", &found.document.text(&[]));
         for weak in run.iter().flat_map(|run| run.blamed_settings(found.property)) {
             out += &paragraph("Setting", &weak.sentences("this property"));
         }
@@ -100,7 +101,7 @@ impl Checked<'_> {
         if let Some((place, page)) = self.files {
             let card = place.with_file_name(crate::run::CARDS);
             out += &format!("\n{}{}", fact("Why", &card.display().to_string()), fact("Details", page));
-            out += &fact("Replay", &text::replay(place, ""));
+            out += &fact("Replay", &text::replay_written(self.cx, place));
         }
         out
     }

@@ -6,7 +6,7 @@ use super::explorer::{self, Ready};
 use super::files::{self, Place};
 use super::numbers::{count, moment};
 use super::output::{self, BOLD, styled};
-use super::{Exit, programs, text};
+use super::{Context, Exit, programs, text};
 use faultlab_core::sim::End;
 use faultlab_report::timeline::Interval;
 use faultlab_scenario::{AnyScenario, Class, Orders, RunOptions, RunReport};
@@ -68,22 +68,22 @@ struct Side {
     report: RunReport,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let right = arguments.right.as_deref().unwrap_or(&arguments.left);
-    let written = files::load(&arguments.left)?;
-    let mut changed = load_changed(right, &arguments.set)?;
+    let written = files::load(cx, &arguments.left)?;
+    let mut changed = load_changed(cx, right, &arguments.set)?;
     if arguments.same_faults {
-        changed = same_faults::transfer(&*written, &*changed, right)?;
-        programs::check(&arguments.left, &*written)?;
-        programs::check(right, &*changed)?;
+        changed = same_faults::transfer(cx, &*written, &*changed, right)?;
+        programs::check(cx, &arguments.left, &*written)?;
+        programs::check(cx, right, &*changed)?;
     }
     let one = Side::run(written, arguments.seed, arguments.window)?;
     let other = Side::run(changed, arguments.other_seed.or(arguments.seed), arguments.window)?;
-    let page = page(&one, &other, arguments.window);
-    let name = |path: &Path| files::results_of(path).display().to_string().replace("/variants/", "-");
+    let page = page(cx, &one, &other, arguments.window);
+    let name = |path: &Path| files::results_of(cx, path).display().to_string().replace("/variants/", "-");
     let folder = arguments.out.join("compare").join(format!("{}--{}", name(&arguments.left), name(right)));
     files::keep_inputs(&folder.join("report.html"), &[arguments.left.as_path(), right])?;
-    files::write_at(&folder.join("report.html"), Place::Results, page)?;
+    files::write_at(cx, &folder.join("report.html"), Place::Results, page)?;
     output::result(&told(arguments, right, &one.report, &other.report))?;
     if arguments.same_faults {
         let figures = [&one, &other].map(|side| side.figures(arguments.seeds.unwrap_or(1)));
@@ -118,18 +118,18 @@ impl Side {
         [Figures::of(&self.report)].into_iter().chain(others).collect()
     }
 
-    fn ready(&self, window: Option<Interval>) -> Ready<'_> {
-        Ready::new(&*self.scenario, &self.options, &self.report, window, || None).expect("a trace was kept")
+    fn ready<'a>(&'a self, cx: &'a Context, window: Option<Interval>) -> Ready<'a> {
+        Ready::new(cx, &*self.scenario, &self.options, &self.report, window, || None).expect("a trace was kept")
     }
 }
 
-fn page(one: &Side, other: &Side, window: Option<Interval>) -> String {
-    faultlab_render::explorer::compare(&one.ready(window).shown(), &other.ready(window).shown())
+fn page(cx: &Context, one: &Side, other: &Side, window: Option<Interval>) -> String {
+    faultlab_render::explorer::compare(&one.ready(cx, window).shown(), &other.ready(cx, window).shown())
 }
 
 /// The scenario with some of its settings changed.
-fn load_changed(path: &Path, changes: &[String]) -> super::Result<Box<dyn AnyScenario>> {
-    let loaded = files::open(path)?;
+fn load_changed(cx: &Context, path: &Path, changes: &[String]) -> super::Result<Box<dyn AnyScenario>> {
+    let loaded = files::open(cx, path)?;
     if changes.is_empty() {
         return Ok(loaded.into_scenario());
     }
@@ -137,7 +137,7 @@ fn load_changed(path: &Path, changes: &[String]) -> super::Result<Box<dyn AnySce
     // Only one run is shown, and a change need not suit the others.
     table.remove("variants");
     tell(&mut table, changes);
-    Ok(faultlab_ops::load_table(crate::catalogue::all(), &loaded.source().name, &table, changes)?.0)
+    Ok(faultlab_ops::load_table(&cx.patterns, &loaded.source().name, &table, changes)?.0)
 }
 
 /// Says in the title what was changed, so that the runs can be told apart. What breaks as the file stands need not break any more, so it

@@ -2,7 +2,7 @@
 
 use crate::layout::wrapped;
 use crate::output::Failure;
-use crate::{files, text};
+use crate::{Context, files, text};
 use faultlab_check::Verdict;
 use faultlab_core::engine::trace::{Outcome, RecordKind};
 use faultlab_core::engine::{Span, Time};
@@ -19,6 +19,7 @@ const LEADING: [&str; 2] = ["leader", "primary"];
 
 /// Gives the second scenario the faults, the network and the disks of the first. Servers are matched in their order.
 pub(super) fn transfer(
+    cx: &Context,
     from: &dyn AnyScenario,
     to: &dyn AnyScenario,
     path: &Path,
@@ -45,7 +46,7 @@ pub(super) fn transfer(
     document.0.remove("expect");
     document.0.get_mut("workload").and_then(Value::as_table_mut).map(|workload| workload.remove("until"));
     let name = files::file_of(path).display().to_string();
-    faultlab_scenario::load(crate::catalogue::all(), &name, &document.text(&[])).map_err(|error| {
+    faultlab_scenario::load(&cx.patterns, &name, &document.text(&[])).map_err(|error| {
         let first = error.problems().next();
         let message = format!("{name} cannot have the faults of A: {}", first.map_or("", |problem| &problem.message));
         Failure::input(message, first.and_then(|problem| problem.help.as_deref()).unwrap_or("change the faults of A"))

@@ -1,6 +1,5 @@
 //! The book's catalogue, as far as `faultlab explain` needs it: which page or symptom a name means.
 
-use crate::catalogue;
 use faultlab_render::text::Dictionary;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -88,9 +87,9 @@ impl Term {
 }
 
 impl Page {
-    fn read(id: &str) -> Option<Self> {
-        let page: Self = toml::from_str(file(&format!("{id}/page.toml"))?).ok()?;
-        let markdown = file(&format!("{id}/page.md"))?;
+    fn read(files: &[(String, &str)], id: &str) -> Option<Self> {
+        let page: Self = toml::from_str(file(files, &format!("{id}/page.toml"))?).ok()?;
+        let markdown = file(files, &format!("{id}/page.md"))?;
         let summary = markdown.split_once("\n## Summary\n").map_or(markdown, |(_, summary)| summary);
         let mut paragraphs = summary.split("\n\n").map(str::trim);
         let definition = paragraphs.find(|paragraph| !paragraph.starts_with(['#', '`', '|']));
@@ -120,9 +119,9 @@ impl Page {
 }
 
 impl Book {
-    pub(super) fn read() -> Self {
-        let book: Self = file("catalogue.toml").and_then(|text| toml::from_str(text).ok()).unwrap_or_default();
-        let pages = book.groups.iter().flat_map(|group| &group.pages).filter_map(|id| Page::read(id)).collect();
+    pub(super) fn read(files: &[(String, &str)]) -> Self {
+        let book: Self = file(files, "catalogue.toml").and_then(|text| toml::from_str(text).ok()).unwrap_or_default();
+        let pages = book.groups.iter().flat_map(|group| &group.pages).filter_map(|id| Page::read(files, id)).collect();
         Self { pages, ..book }
     }
 
@@ -180,8 +179,8 @@ impl<'b> Entry<'b> {
     }
 }
 
-fn file(name: &str) -> Option<&'static str> {
-    catalogue::book().iter().find(|(known, _)| known == name).map(|(_, text)| *text)
+fn file<'f>(files: &[(String, &'f str)], name: &str) -> Option<&'f str> {
+    files.iter().find(|(known, _)| known == name).map(|(_, text)| *text)
 }
 
 /// The words that matter, in lower case and without their endings.

@@ -1,7 +1,7 @@
 //! What fits one screen: all that can be explained, and a pattern of the simulator in brief.
 
 use super::book::Book;
-use crate::catalogue;
+use crate::Context;
 use crate::layout::{FACT, columns, fact, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_scenario::{AnyPattern, SettingInfo};
@@ -10,14 +10,14 @@ use faultlab_scenario::{AnyPattern, SettingInfo};
 pub(super) const TOPICS: [&str; 7] = ["symptoms", "products", "scenario", "faults", "nemesis", "order", "limits"];
 
 /// Every name but the aliases, by groups.
-pub(super) fn topics(book: &Book) -> String {
+pub(super) fn topics(cx: &Context, book: &Book) -> String {
     let indent = " ".repeat(16);
     let row = |name: &str, names: String| {
         let gap = " ".repeat(indent.len().saturating_sub(columns(name)));
         format!("{}{}\n", styled(BOLD, &format!("{name}{gap}")), wrapped(&names, &indent))
     };
     let groups: String = book.groups.iter().map(|group| row(&book.tr(&group.name), group.pages.join(", "))).collect();
-    let patterns: Vec<&str> = catalogue::all().iter().map(|pattern| pattern.name()).collect();
+    let patterns: Vec<&str> = cx.patterns.iter().map(|pattern| pattern.name()).collect();
     let more = book.tr("`faultlab explain NAME` explains one. It also knows other names (2pc), symptoms (charged twice), faults (one_way) and \
         properties (election-safety).");
     let simulator = row(&book.tr("Simulator"), patterns.join(", "));

@@ -1,6 +1,7 @@
 //! Pages and symptoms of the book's catalogue, on one screen each.
 
 use super::book::{Book, Cause, Entry, Page};
+use crate::Context;
 use crate::layout::{FACT, fact, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
@@ -11,10 +12,10 @@ use std::path::Path;
 const CAUSES_ON_A_SCREEN: usize = 4;
 
 /// A page or a symptom. `name` is what the user asked for.
-pub(super) fn text(book: &Book, entry: Entry, name: &str, full: bool) -> String {
+pub(super) fn text(cx: &Context, book: &Book, entry: Entry, name: &str, full: bool) -> String {
     match entry {
-        Entry::Page(page) => of_page(book, page, name),
-        Entry::Symptom(id) => of_symptom(book, id, full),
+        Entry::Page(page) => of_page(cx, book, page, name),
+        Entry::Symptom(id) => of_symptom(cx, book, id, full),
     }
 }
 
@@ -34,7 +35,7 @@ fn line(name: &str, text: &str) -> String {
     fact(name, &wrapped(text, FACT))
 }
 
-fn of_page(book: &Book, page: &Page, name: &str) -> String {
+fn of_page(cx: &Context, book: &Book, page: &Page, name: &str) -> String {
     let mut out = format!("{}\n{}\n\n", styled(BOLD, &book.tr(&page.name)), wrapped(&book.tr(&page.summary), ""));
     let definition = match page.term(name) {
         Some(term) => format!("{}: {}", term.name, book.tr(&term.meaning)),
@@ -50,12 +51,12 @@ fn of_page(book: &Book, page: &Page, name: &str) -> String {
     let related = page.relation.iter().map(|relation| relation.page.as_str());
     let known: Vec<&str> = related.filter(|id| book.pages.iter().any(|other| other.id == *id)).collect();
     out += &line(&book.tr("See also"), &known.join(", "));
-    out + &ways_on(book, page)
+    out + &ways_on(cx, book, page)
 }
 
 /// What to run and to read after a page's summary, or after the description of its product.
-pub(super) fn ways_on(book: &Book, page: &Page) -> String {
-    let run = page.scenario.as_ref().map(|scenario| replay(Path::new(scenario), ""));
+pub(super) fn ways_on(cx: &Context, book: &Book, page: &Page) -> String {
+    let run = page.scenario.as_ref().map(|scenario| replay(cx, Path::new(scenario), ""));
     let patterns: Vec<String> = page.patterns.iter().map(|name| format!("faultlab explain {name} --full")).collect();
     let lesson = page.lessons.first().map(|name| format!("faultlab lab start {name}"));
     [
@@ -72,7 +73,7 @@ fn causes<'b>(book: &'b Book, symptom: &'b str) -> impl Iterator<Item = (&'b Pag
     all.filter(move |(_, cause)| cause.symptom == symptom)
 }
 
-fn of_symptom(book: &Book, id: &str, full: bool) -> String {
+fn of_symptom(cx: &Context, book: &Book, id: &str, full: bool) -> String {
     let mut out = format!("{}\n", styled(BOLD, &book.tr(&book.symptoms[id][0])));
     if causes(book, id).count() > CAUSES_ON_A_SCREEN && !full {
         for (page, cause) in causes(book, id) {
@@ -94,7 +95,7 @@ fn of_symptom(book: &Book, id: &str, full: bool) -> String {
         out += &line(&book.tr("Cause"), &book.tr(&cause.cause));
         out += &line(&book.tr("Check"), &book.tr(&cause.tell));
         out += &line(&book.tr("Cure"), &format!("{} (faultlab explain {})", book.tr(&cause.cure), page.id));
-        out += &fact(&book.tr("See it"), &replay(Path::new(&cause.fails), ""));
+        out += &fact(&book.tr("See it"), &replay(cx, Path::new(&cause.fails), ""));
     }
     out
 }

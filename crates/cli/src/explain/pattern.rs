@@ -1,5 +1,6 @@
 //! A pattern of the simulator in full: its essay, settings, properties, counters, gauges, studies, bugs and scenarios.
 
+use crate::Context;
 use crate::layout::wrapped;
 use crate::list;
 use crate::output::{BOLD, DIM, styled};
@@ -10,7 +11,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 /// The essay, and everything that the pattern has.
-pub(super) fn full(pattern: &dyn AnyPattern, scenarios: &Path) -> String {
+pub(super) fn full(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> String {
     let mut out =
         format!("{}: {}\n\n{}\n", styled(BOLD, pattern.name()), pattern.summary(), pattern.essay().trim_end());
     settings(&mut out, "[config]", &pattern.config_settings());
@@ -58,13 +59,13 @@ pub(super) fn full(pattern: &dyn AnyPattern, scenarios: &Path) -> String {
         }
     }
     if !pattern.bugs().is_empty() {
-        let _ = writeln!(out, "\n{}", bugs(pattern, scenarios).trim_end());
+        let _ = writeln!(out, "\n{}", bugs(cx, pattern, scenarios).trim_end());
     }
-    let own: Vec<_> = list::known(scenarios).into_iter().filter(|row| row.pattern == pattern.name()).collect();
+    let own: Vec<_> = list::known(cx, scenarios).into_iter().filter(|row| row.pattern == pattern.name()).collect();
     if !own.is_empty() {
         let _ = writeln!(out, "\n{}", styled(BOLD, "Scenarios"));
         for row in own {
-            let _ = writeln!(out, "  {}\n      {}", replay(Path::new(&row.file), ""), styled(DIM, &row.title));
+            let _ = writeln!(out, "  {}\n      {}", replay(cx, Path::new(&row.file), ""), styled(DIM, &row.title));
         }
     }
     out
@@ -79,13 +80,13 @@ fn settings(out: &mut String, table: &str, settings: &[SettingInfo]) {
     }
 }
 
-pub(super) fn bugs(pattern: &dyn AnyPattern, scenarios: &Path) -> String {
+pub(super) fn bugs(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> String {
     if pattern.bugs().is_empty() {
         return format!("{} has no planted bugs.\n", styled(BOLD, pattern.name()));
     }
     let mut out = format!("{}\n", styled(BOLD, "Planted bugs: [config] bug = \"..\""));
     for bug in pattern.bugs() {
-        let run = replay(&scenarios.join(bug.scenario), "");
+        let run = replay(cx, &scenarios.join(bug.scenario), "");
         let _ = writeln!(
             out,
             "  {}\n      {}\n      {}\n      {}",

@@ -1,6 +1,6 @@
 //! `faultlab explain PRODUCT`: what the profiles of a real product set, where each value comes from, and what differs.
 
-use crate::catalogue;
+use crate::Context;
 use crate::layout::wrapped;
 use crate::output::{BOLD, DIM, styled};
 use faultlab_scenario::{ProfileInfo, ProfileValue};
@@ -19,16 +19,16 @@ struct Entry {
     info: ProfileInfo,
 }
 
-fn entries() -> impl Iterator<Item = Entry> {
-    catalogue::all()
+fn entries(cx: &Context) -> impl Iterator<Item = Entry> {
+    cx.patterns
         .iter()
         .flat_map(|pattern| pattern.profiles().into_iter().map(|info| Entry { pattern: pattern.name(), info }))
 }
 
 /// Every name that [`explain`] knows.
-pub(super) fn names() -> Vec<&'static str> {
+pub(super) fn names(cx: &Context) -> Vec<&'static str> {
     let mut names = BTreeSet::from([ALL]);
-    for Entry { info, .. } in entries() {
+    for Entry { info, .. } in entries(cx) {
         names.insert(info.product);
         names.extend(info.profile);
         names.extend(info.other_names);
@@ -37,8 +37,8 @@ pub(super) fn names() -> Vec<&'static str> {
 }
 
 /// The profiles of a product, or the list of all products. `None` if the name is neither.
-pub(super) fn explain(name: &str, json: bool) -> Option<String> {
-    let mut found: Vec<Entry> = entries().filter(|entry| name == ALL || entry.info.is_named(name)).collect();
+pub(super) fn explain(cx: &Context, name: &str, json: bool) -> Option<String> {
+    let mut found: Vec<Entry> = entries(cx).filter(|entry| name == ALL || entry.info.is_named(name)).collect();
     if found.is_empty() && name != ALL {
         return None;
     }

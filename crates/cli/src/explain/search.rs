@@ -4,16 +4,13 @@
 //! pairs of neighbouring characters.
 
 use super::book::{Book, Entry, plain, words};
-use crate::catalogue;
-use crate::files::carried;
+
 use crate::layout::one_line;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_render::text::Dictionary;
 use faultlab_report::words::clip;
-use faultlab_scenario::{AnyPattern, SettingInfo};
+use faultlab_scenario::{AnyPattern, Catalogue, SettingInfo};
 use std::cmp::Reverse;
-use std::path::Path;
-use std::sync::LazyLock;
 
 /// What was found.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,90 +46,103 @@ const VAGUE: [&str; 2] = ["too", "many"];
 /// How much more a word counts in a name than in a description.
 const IN_A_NAME: u32 = 3;
 
-static BOOK: LazyLock<Book> = LazyLock::new(Book::read);
-
-static INDEX: LazyLock<Vec<Found>> = LazyLock::new(|| {
-    let mut index = of_book(&BOOK);
-    // An assistant may not start programs, so their scenarios are of no use to it.
-    let runnable = carried::all().iter().filter(|(file, _)| !Path::new(file).starts_with(carried::PROGRAMS));
-    index.extend(runnable.filter_map(|(file, text)| of_scenario(file, text)));
-    index.extend(catalogue::all().iter().flat_map(|pattern| of_settings(*pattern)));
-    index
-});
-
-/// Everything that shares a word with the question, the best first.
-pub(crate) fn search(question: &str) -> Vec<&'static Found> {
-    let mut wanted = subject(question);
-    let found = ranked(&wanted);
-    if !question.contains(is_chinese) {
-        return found;
-    }
-    // Only pages and symptoms are indexed in Chinese. The English name of the best one finds the rest.
-    let is_of_book = |found: &&Found| matches!(found.kind, Kind::Page | Kind::Symptom);
-    let mut found: Vec<_> = found.into_iter().filter(is_of_book).collect();
-    wanted.extend(found.iter().take(1).flat_map(|best| terms(&best.name)));
-    found.extend(ranked(&wanted).into_iter().filter(|found| !is_of_book(found)));
-    found
+/// All that can be found.
+pub(crate) struct Index {
+    book: Book,
+    entries: Vec<Found>,
 }
 
-/// The symptom that a description is about, if one is close enough. A word or two in common are no match.
-pub(crate) fn symptom(description: &str) -> Option<&'static Found> {
-    let wanted = subject(description);
-    let fits = |found: &&Found| {
-        let is_shared = |word: &&String| found.weight(word, &wanted) > 0 && !VAGUE.contains(&word.as_str());
-        let shared: Vec<&String> = wanted.iter().filter(is_shared).collect();
-        let in_names = shared.iter().filter(|word| found.weight(word, &wanted) > 1).count();
-        // Half of the pairs in a Chinese sentence lie across two words, and can match nothing.
-        let size = |word: &String| if word.contains(is_chinese) && !shared.contains(&word) { 1 } else { 2 };
-        let part = |words: &mut dyn Iterator<Item = &String>| words.map(|word| size(word) * rarity(word)).sum::<u32>();
-        found.is_named_in(description)
-            || in_names > 0 && shared.len() > 1 && part(&mut shared.iter().copied()) * 3 >= part(&mut wanted.iter())
-    };
-    ranked(&wanted).into_iter().filter(|found| found.kind == Kind::Symptom).take(3).find(fits)
+impl Index {
+    /// Indexes the files of the book's catalogue, some scenario files, and the settings of patterns.
+    pub(crate) fn new<'s>(
+        book: &[(String, &str)],
+        chinese: &Dictionary,
+        scenarios: impl Iterator<Item = &'s (String, &'s str)>,
+        patterns: &Catalogue,
+    ) -> Self {
+        let book = Book::read(book);
+        let mut entries = of_book(&book, chinese);
+        entries.extend(scenarios.filter_map(|(file, text)| of_scenario(file, text)));
+        entries.extend(patterns.iter().flat_map(|pattern| of_settings(*pattern)));
+        Self { book, entries }
+    }
+
+    /// Everything that shares a word with the question, the best first.
+    pub(crate) fn search(&self, question: &str) -> Vec<&Found> {
+        let mut wanted = subject(question);
+        let found = self.ranked(&wanted);
+        if !question.contains(is_chinese) {
+            return found;
+        }
+        // Only pages and symptoms are indexed in Chinese. The English name of the best one finds the rest.
+        let is_of_book = |found: &&Found| matches!(found.kind, Kind::Page | Kind::Symptom);
+        let mut found: Vec<_> = found.into_iter().filter(is_of_book).collect();
+        wanted.extend(found.iter().take(1).flat_map(|best| terms(&best.name)));
+        found.extend(self.ranked(&wanted).into_iter().filter(|found| !is_of_book(found)));
+        found
+    }
+
+    /// The symptom that a description is about, if one is close enough. A word or two in common are no match.
+    pub(crate) fn symptom(&self, description: &str) -> Option<&Found> {
+        let wanted = subject(description);
+        let fits = |found: &&Found| {
+            let is_shared = |word: &&String| found.weight(word, &wanted) > 0 && !VAGUE.contains(&word.as_str());
+            let shared: Vec<&String> = wanted.iter().filter(is_shared).collect();
+            let in_names = shared.iter().filter(|word| found.weight(word, &wanted) > 1).count();
+            // Half of the pairs in a Chinese sentence lie across two words, and can match nothing.
+            let size = |word: &String| if word.contains(is_chinese) && !shared.contains(&word) { 1 } else { 2 };
+            let part = |words: &mut dyn Iterator<Item = &String>| {
+                words.map(|word| size(word) * self.rarity(word)).sum::<u32>()
+            };
+            found.is_named_in(description)
+                || in_names > 0 && shared.len() > 1 && part(&mut shared.iter().copied()) * 3 >= part(&mut wanted.iter())
+        };
+        self.ranked(&wanted).into_iter().filter(|found| found.kind == Kind::Symptom).take(3).find(fits)
+    }
+
+    /// A word counts more if few entries have it.
+    fn rarity(&self, word: &String) -> u32 {
+        let having = self.entries.iter().filter(|found| found.weight(word, &[]) > 0).count();
+        (2 * self.entries.len() / having.max(1)).max(1).ilog2()
+    }
+
+    /// Every symptom, in the order of their names.
+    pub(crate) fn symptoms(&self) -> impl Iterator<Item = &Found> {
+        self.entries.iter().filter(|found| found.kind == Kind::Symptom)
+    }
+
+    /// The causes of a symptom: what each is, how to tell it, how to cure it, its page, and a scenario that shows it.
+    pub(crate) fn causes(&self, symptom: &str) -> Vec<[String; 5]> {
+        let mut causes = Vec::new();
+        for page in &self.book.pages {
+            for cause in page.cause.iter().filter(|cause| cause.symptom == symptom) {
+                causes.push([&cause.cause, &cause.tell, &cause.cure, &page.id, &cause.fails].map(|text| plain(text)));
+            }
+        }
+        causes
+    }
+
+    fn ranked(&self, wanted: &[String]) -> Vec<&Found> {
+        let mut scores = vec![0; self.entries.len()];
+        for (place, word) in wanted.iter().enumerate() {
+            if wanted[..place].contains(word) {
+                continue;
+            }
+            let rarity = self.rarity(word);
+            for (score, found) in scores.iter_mut().zip(self.entries.iter()) {
+                *score += rarity * found.weight(word, wanted);
+            }
+        }
+        let mut found: Vec<_> = self.entries.iter().zip(scores).filter(|(_, score)| *score > 0).collect();
+        found.order_by_key(|(_, score)| Reverse(*score));
+        found.into_iter().map(|(found, _)| found).collect()
+    }
 }
 
 /// The words of a question that say what it is about.
 fn subject(question: &str) -> Vec<String> {
     let asking = words(ASKING);
     terms(question).into_iter().filter(|word| !asking.contains(word)).collect()
-}
-
-/// A word counts more if few entries have it.
-fn rarity(word: &String) -> u32 {
-    let having = INDEX.iter().filter(|found| found.weight(word, &[]) > 0).count();
-    (2 * INDEX.len() / having.max(1)).max(1).ilog2()
-}
-
-/// Every symptom, in the order of their names.
-pub(crate) fn symptoms() -> impl Iterator<Item = &'static Found> {
-    INDEX.iter().filter(|found| found.kind == Kind::Symptom)
-}
-
-/// The causes of a symptom: what each is, how to tell it, how to cure it, its page, and a scenario that shows it.
-pub(crate) fn causes(symptom: &str) -> Vec<[String; 5]> {
-    let mut causes = Vec::new();
-    for page in &BOOK.pages {
-        for cause in page.cause.iter().filter(|cause| cause.symptom == symptom) {
-            causes.push([&cause.cause, &cause.tell, &cause.cure, &page.id, &cause.fails].map(|text| plain(text)));
-        }
-    }
-    causes
-}
-
-fn ranked(wanted: &[String]) -> Vec<&'static Found> {
-    let mut scores = vec![0; INDEX.len()];
-    for (place, word) in wanted.iter().enumerate() {
-        if wanted[..place].contains(word) {
-            continue;
-        }
-        let rarity = rarity(word);
-        for (score, found) in scores.iter_mut().zip(INDEX.iter()) {
-            *score += rarity * found.weight(word, wanted);
-        }
-    }
-    let mut found: Vec<_> = INDEX.iter().zip(scores).filter(|(_, score)| *score > 0).collect();
-    found.order_by_key(|(_, score)| Reverse(*score));
-    found.into_iter().map(|(found, _)| found).collect()
 }
 
 impl Found {
@@ -165,13 +175,13 @@ impl Found {
     }
 }
 
-fn of_book(book: &Book) -> Vec<Found> {
+fn of_book(book: &Book, chinese: &Dictionary) -> Vec<Found> {
     let all: Vec<(&str, Entry)> = book.names().collect();
     let names = |id: &str, is_page: bool| -> Vec<&str> {
         let is_it = |entry: &Entry| entry.id() == id && matches!(entry, Entry::Page(_)) == is_page;
         all.iter().filter(|(_, entry)| is_it(entry)).map(|(name, _)| *name).collect()
     };
-    let chinese = Dictionary::read(catalogue::chinese());
+
     let in_chinese = |text: &str| chinese.tr(&plain(text));
     let in_both = |text: &str| format!("{text} {}", in_chinese(text));
     let mut index = Vec::new();

@@ -7,14 +7,15 @@
 
 use super::record::{Record, State, digest, refusal};
 use super::{lock, unwritable};
-use crate::{Result, output};
+use crate::{Context, Result, output};
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Temporary files of this process, and folders that were made for them, in the order in which they were made.
+/// Temporary files of this process, and folders that were made for them, in the order in which they were made. The handler
+/// of signals removes them.
 static PENDING: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 
 fn pending() -> MutexGuard<'static, Vec<PathBuf>> {
@@ -52,6 +53,7 @@ pub(crate) enum Place {
 pub(crate) struct Batch {
     folder: PathBuf,
     kind: Place,
+    force: bool,
     /// Each file under its temporary name, which is locked, and its name.
     written: Vec<(PathBuf, File, String)>,
     /// Names of files that an earlier batch may have left, and that this one may not write.
@@ -62,13 +64,20 @@ pub(crate) struct Batch {
 
 impl Batch {
     /// A batch of [results](Place::Results).
-    pub(crate) fn new(folder: &Path) -> Result<Self> {
-        Self::at(folder, Place::Results)
+    pub(crate) fn new(cx: &Context, folder: &Path) -> Result<Self> {
+        Self::at(cx, folder, Place::Results)
     }
 
     /// A batch of files in `folder`, which is made if it is missing.
-    pub(crate) fn at(folder: &Path, kind: Place) -> Result<Self> {
-        let mut batch = Self { folder: folder.into(), kind, written: Vec::new(), owned: Vec::new(), made: Vec::new() };
+    pub(crate) fn at(cx: &Context, folder: &Path, kind: Place) -> Result<Self> {
+        let mut batch = Self {
+            folder: folder.into(),
+            kind,
+            force: cx.force,
+            written: Vec::new(),
+            owned: Vec::new(),
+            made: Vec::new(),
+        };
         batch.make(folder)?;
         Ok(batch)
     }
@@ -136,7 +145,7 @@ impl Batch {
             new.push((name.clone(), digest(temporary).map_err(|error| unwritable(temporary, &error))?));
         }
         let names: Vec<&String> = new.iter().map(|(name, _)| name).chain(&self.owned).collect();
-        let mut record = Record::of(&self.folder);
+        let mut record = Record::of(&self.folder, self.force);
         let mut unknown = Vec::new();
         for &name in &names {
             let place = self.folder.join(name);

@@ -5,8 +5,8 @@
 //! The scenarios below `process/` start real servers, and need files such as drivers, which are carried beside them. They run only
 //! as copies, so that the user can read what will run with their permissions.
 
+use crate::Context;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 
 /// The folder of scenarios in a clone, which may be left out of their names.
 const FOLDER: &str = "scenarios";
@@ -14,24 +14,9 @@ const FOLDER: &str = "scenarios";
 /// The folder of the scenarios that start programs.
 pub(crate) const PROGRAMS: &str = "process";
 
-/// Names such as `raft/leader_isolated.toml`, in order, and what the files say.
-static CARRIED: OnceLock<Vec<(String, &'static str)>> = OnceLock::new();
-
-/// Says once, before the command begins, what the program carries.
-pub(crate) fn add(scenarios: impl IntoIterator<Item = (String, &'static str)>) {
-    let mut scenarios: Vec<_> = scenarios.into_iter().collect();
-    scenarios.sort_unstable();
-    let _ = CARRIED.set(scenarios);
-}
-
-/// The names of the files, and their texts.
-pub(crate) fn all() -> &'static [(String, &'static str)] {
-    CARRIED.get().map_or(&[], Vec::as_slice)
-}
-
 /// The names of what the program carries, as commands take them.
-pub(super) fn names() -> impl Iterator<Item = &'static str> {
-    all().iter().filter_map(|(name, _)| name.strip_suffix(".toml"))
+pub(super) fn names(cx: &Context) -> impl Iterator<Item = &str> {
+    cx.scenarios().iter().filter_map(|(name, _)| name.strip_suffix(".toml"))
 }
 
 /// Where the file or folder is that a path means: `raft/leader_isolated` may be `scenarios/raft/leader_isolated.toml`.
@@ -50,9 +35,9 @@ pub(crate) fn on_disk(path: &Path) -> PathBuf {
 
 /// The file on disk that a user means who types this path. There is none for a built-in name without its `.toml`: a local file may
 /// take its place, but the user need not know that.
-pub(crate) fn named_file(path: &Path) -> Option<PathBuf> {
+pub(crate) fn named_file(cx: &Context, path: &Path) -> Option<PathBuf> {
     let is_spelt_out = path.is_file() && path.extension().is_some();
-    (is_spelt_out || text(path).is_none()).then(|| on_disk(path))
+    (is_spelt_out || text(cx, path).is_none()).then(|| on_disk(path))
 }
 
 /// What a path is called here, always with `/`.
@@ -63,32 +48,33 @@ fn name(path: &Path) -> Option<String> {
 }
 
 /// The text of a scenario that is not on disk.
-pub(crate) fn text(path: &Path) -> Option<&'static str> {
+pub(crate) fn text(cx: &Context, path: &Path) -> Option<&'static str> {
     let name = name(path)?;
     let wanted = name.strip_suffix(".toml").unwrap_or(&name);
-    all().iter().find(|(known, _)| known.strip_suffix(".toml") == Some(wanted)).map(|(_, text)| *text)
+    cx.scenarios().iter().find(|(known, _)| known.strip_suffix(".toml") == Some(wanted)).map(|(_, text)| *text)
 }
 
 /// The scenarios of a folder that is not on disk; none if the program carries none of it.
-pub(crate) fn below(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn below(cx: &Context, folder: &Path) -> Vec<PathBuf> {
     let Some(name) = name(folder).filter(|_| !folder.exists()) else { return Vec::new() };
     // Whoever runs all scenarios means those that need nothing but this program.
     let inside = |known: &&str| match name.as_str() {
         "" => !Path::new(known).starts_with(PROGRAMS),
         folder => known.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/')),
     };
-    names().filter(inside).map(PathBuf::from).collect()
+    names(cx).filter(inside).map(PathBuf::from).collect()
 }
 
 /// Whether a path means a carried scenario that starts programs, and no file on disk.
-pub(crate) fn starts_programs(path: &Path) -> bool {
+pub(crate) fn starts_programs(cx: &Context, path: &Path) -> bool {
     let is_in_folder = name(path).is_some_and(|name| Path::new(&name).starts_with(PROGRAMS));
-    is_in_folder && text(path).is_some() && !on_disk(path).exists()
+    is_in_folder && text(cx, path).is_some() && !on_disk(path).exists()
 }
 
 /// The names and texts of the files that such a scenario needs: those that it names, and the Python modules that these import.
-pub(crate) fn needed_by(scenario: &str) -> Vec<(&'static str, &'static str)> {
-    let beside = all().iter().filter_map(|(name, text)| Some((name.strip_prefix(PROGRAMS)?.strip_prefix('/')?, *text)));
+pub(crate) fn needed_by<'c>(cx: &'c Context, scenario: &str) -> Vec<(&'c str, &'c str)> {
+    let beside =
+        cx.scenarios().iter().filter_map(|(name, text)| Some((name.strip_prefix(PROGRAMS)?.strip_prefix('/')?, *text)));
     let mut others: Vec<_> = beside.filter(|(name, _)| !name.ends_with(".toml")).collect();
     let words: Vec<&str> = scenario.split([' ', '\n', '"', '\'']).collect();
     let mut needed: Vec<_> = others.extract_if(.., |(name, _)| words.contains(name)).collect();

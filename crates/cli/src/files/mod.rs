@@ -2,19 +2,19 @@
 
 mod batch;
 pub(super) mod carried;
-pub(super) mod changes;
+
 mod lock;
 mod record;
 mod variant;
 
 pub(super) use batch::{Batch, Place, quit};
 pub(super) use lock::take as lock;
-pub(super) use record::{check_file, check_results, read_force, with_force};
+pub(super) use record::{check_file, check_results, is_forced, with_force};
 pub(super) use variant::{Sibling, name_of, results_of, siblings, with_variants};
 
-use super::catalogue;
 use super::judge::bytes;
 use super::output::Failure;
+use crate::Context;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_ops::{Limits, Loaded, Source};
 use faultlab_scenario::{AnyScenario, Class, Orders, nearest, sandbox};
@@ -23,12 +23,12 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 /// The scenario files that the paths mean: files as they are, folders with all `*.toml` below them, sorted.
-pub(super) fn find(paths: &[PathBuf]) -> super::Result<Vec<PathBuf>> {
+pub(super) fn find(cx: &Context, paths: &[PathBuf]) -> super::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for path in paths {
         let place = carried::on_disk(path);
         if !place.is_dir() {
-            match carried::below(path) {
+            match carried::below(cx, path) {
                 none if none.is_empty() => found.push(path.clone()),
                 carried => found.extend(carried),
             }
@@ -62,18 +62,24 @@ fn collect(folder: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 /// Reads a scenario with the changes of `--set`.
-pub(super) fn load(path: &Path) -> super::Result<Box<dyn AnyScenario>> {
-    open(path).map(Loaded::into_scenario)
+pub(super) fn load(cx: &Context, path: &Path) -> super::Result<Box<dyn AnyScenario>> {
+    open(cx, path).map(Loaded::into_scenario)
 }
 
 /// The same for an operation.
-pub(super) fn open(path: &Path) -> super::Result<Loaded> {
-    open_with(path, |_| ())
+pub(super) fn open(cx: &Context, path: &Path) -> super::Result<Loaded> {
+    open_with(cx, path, |_| ())
 }
 
 /// The same for one plan of the scenario.
-pub(super) fn open_plan(path: &Path, seed: Option<u64>, class: Class, orders: Orders) -> super::Result<Loaded> {
-    open_with(path, |source| {
+pub(super) fn open_plan(
+    cx: &Context,
+    path: &Path,
+    seed: Option<u64>,
+    class: Class,
+    orders: Orders,
+) -> super::Result<Loaded> {
+    open_with(cx, path, |source| {
         source.seed = seed;
         source.class = class;
         source.orders = orders;
@@ -81,32 +87,30 @@ pub(super) fn open_plan(path: &Path, seed: Option<u64>, class: Class, orders: Or
 }
 
 /// Reads a scenario that is only shown or listed, and so needs none of its other files.
-pub(super) fn inspect(path: &Path) -> super::Result<Loaded> {
-    read_with(path, |_| ())
+pub(super) fn inspect(cx: &Context, path: &Path) -> super::Result<Loaded> {
+    read_with(cx, path, |_| ())
 }
 
-fn open_with(path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
+fn open_with(cx: &Context, path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
     let file = file_of(path);
-    if carried::starts_programs(file) {
+    if carried::starts_programs(cx, file) {
         let name = file.display();
         let copy = format!("{}.toml", file.file_stem().unwrap_or_default().display());
         let message = format!("{name} starts programs, so it runs only as a copy with its files");
         let help = format!("write them with `faultlab show {name} --out {copy}`, and then use {copy}");
         return Err(Failure::input(message, help));
     }
-    read_with(path, adjust)
+    read_with(cx, path, adjust)
 }
 
-fn read_with(path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
+fn read_with(cx: &Context, path: &Path, adjust: impl FnOnce(&mut Source)) -> super::Result<Loaded> {
     let (file, variant) = variant::split(path);
-    let mut source = Source::new(name_of_source(file), read_text(file)?);
+    let mut source = Source::new(name_of_source(file), read_text(cx, file)?);
     source.variant = variant.map(str::to_owned);
-    source.changes = changes::all().to_vec();
+    source.changes = cx.changes.clone();
     adjust(&mut source);
-    if !source.changes.is_empty() {
-        changes::note(file);
-    }
-    load_source(source, &Limits::default())
+
+    load_source(cx, source, &Limits::default())
 }
 
 /// Paths within a scenario begin at the folder of its file. So its name is where the file really is.
@@ -115,9 +119,9 @@ pub(super) fn name_of_source(file: &Path) -> String {
 }
 
 /// Reads a source with the patterns of this program.
-pub(super) fn load_source(source: Source, limits: &Limits) -> super::Result<Loaded> {
+pub(super) fn load_source(cx: &Context, source: Source, limits: &Limits) -> super::Result<Loaded> {
     let file = PathBuf::from(&source.name);
-    faultlab_ops::load(catalogue::all(), source, limits).map_err(|failure| match failure {
+    faultlab_ops::load(&cx.patterns, source, limits).map_err(|failure| match failure {
         Failure::Scenario(_) => importable(&file).unwrap_or(failure),
         _ => failure,
     })
@@ -129,18 +133,18 @@ pub(super) fn file_of(path: &Path) -> &Path {
 }
 
 /// What a scenario file says, without a look at whether it is right.
-pub(super) fn text_of(path: &Path) -> Option<String> {
+pub(super) fn text_of(cx: &Context, path: &Path) -> Option<String> {
     let path = file_of(path);
     let on_disk = fs::read(carried::on_disk(path)).ok().and_then(|bytes| faultlab_scenario::decode("", &bytes).ok());
-    on_disk.or_else(|| carried::text(path).map(str::to_owned))
+    on_disk.or_else(|| carried::text(cx, path).map(str::to_owned))
 }
 
 /// The same as a table, with the changes of `--set`; empty if it cannot be read.
-pub(super) fn table_of(path: &Path) -> toml::Table {
+pub(super) fn table_of(cx: &Context, path: &Path) -> toml::Table {
     // A pipe can be read only once.
     let place = carried::on_disk(file_of(path));
-    let text = (place.is_file() || !place.exists()).then(|| text_of(path)).flatten();
-    text.and_then(|text| faultlab_ops::changes::table_of(&text, changes::all()).ok()).unwrap_or_default()
+    let text = (place.is_file() || !place.exists()).then(|| text_of(cx, path)).flatten();
+    text.and_then(|text| faultlab_ops::changes::table_of(&text, &cx.changes).ok()).unwrap_or_default()
 }
 
 /// Refuses a path that lies outside the folder to which `faultlab mcp` is confined.
@@ -150,7 +154,7 @@ pub(super) fn permit(path: &Path) -> super::Result<()> {
 }
 
 /// Reads the text of a scenario file, from the disk or from the program.
-pub(super) fn read_text(path: &Path) -> super::Result<String> {
+pub(super) fn read_text(cx: &Context, path: &Path) -> super::Result<String> {
     permit(path)?;
     let place = carried::on_disk(path);
     permit(&place)?;
@@ -159,13 +163,13 @@ pub(super) fn read_text(path: &Path) -> super::Result<String> {
     let file = fs::File::open(&place);
     match (
         file.and_then(|file| file.take(faultlab_scenario::MOST_BYTES as u64 + 1).read_to_end(&mut bytes)),
-        carried::text(path),
+        carried::text(cx, path),
     ) {
         // A file that is called `log` must not hide the scenario `log/acks`.
         (Err(error), Some(text)) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => {
             bytes.extend_from_slice(text.as_bytes());
         }
-        (read, _) => drop(read.map_err(|error| unreadable(path, &error))?),
+        (read, _) => drop(read.map_err(|error| unreadable_among(path, &error, carried::names(cx).collect()))?),
     }
     faultlab_scenario::text_of(&name, &bytes)
         .map_err(|wrong| importable(path).unwrap_or_else(|| Failure::input(wrong.message, wrong.help)))
@@ -182,8 +186,13 @@ fn importable(path: &Path) -> Option<Failure> {
 }
 
 pub(super) fn unreadable(path: &Path, error: &io::Error) -> Failure {
+    unreadable_among(path, error, Vec::new())
+}
+
+/// The same where the user may have meant one of these built-in names.
+fn unreadable_among(path: &Path, error: &io::Error, built_in: Vec<&str>) -> Failure {
     let help = match error.kind() {
-        io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => similar(path),
+        io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => similar(path, built_in),
         io::ErrorKind::PermissionDenied => "check its permissions".into(),
         _ => "check the path".into(),
     };
@@ -206,7 +215,7 @@ pub(super) fn said(error: &io::Error) -> String {
 }
 
 /// Help for a path that does not exist: a scenario or folder nearby whose name is similar.
-fn similar(path: &Path) -> String {
+fn similar(path: &Path, built_in: Vec<&str>) -> String {
     let folder = path.ancestors().skip(1).find(|folder| folder.is_dir()).unwrap_or(Path::new(""));
     let name = |path: &Path| path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let beside = fs::read_dir(if folder.as_os_str().is_empty() { Path::new(".") } else { folder });
@@ -225,7 +234,7 @@ fn similar(path: &Path) -> String {
                 if missing.as_path().as_os_str().is_empty() || !whole.exists() { &known[place] } else { &whole };
             format!("did you mean {}?", meant.display())
         }
-        None => match nearest(&path.display().to_string(), carried::names()) {
+        None => match nearest(&path.display().to_string(), built_in) {
             Some(name) => format!("did you mean {name}?"),
             None => "`faultlab list` shows the scenarios that are here".into(),
         },
@@ -264,14 +273,14 @@ pub(super) fn split(place: &Path) -> super::Result<(&Path, String)> {
 }
 
 /// Writes one file that the user has named.
-pub(super) fn write(place: &Path, text: &str) -> super::Result<()> {
-    write_at(place, Place::Named, text)
+pub(super) fn write(cx: &Context, place: &Path, text: &str) -> super::Result<()> {
+    write_at(cx, place, Place::Named, text)
 }
 
 /// Writes one file, whole or not at all.
-pub(super) fn write_at(place: &Path, kind: Place, content: impl AsRef<[u8]>) -> super::Result<()> {
+pub(super) fn write_at(cx: &Context, place: &Path, kind: Place, content: impl AsRef<[u8]>) -> super::Result<()> {
     let (folder, name) = split(place)?;
-    let mut batch = Batch::at(folder, kind)?;
+    let mut batch = Batch::at(cx, folder, kind)?;
     batch.put(&name, content)?;
     batch.finish()
 }

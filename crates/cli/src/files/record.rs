@@ -3,6 +3,7 @@
 //! A hidden file in the folder lists their names and digests. So the knowledge moves with the folder, as into the cache of a CI job.
 
 use super::{lock, unwritable};
+use crate::Context;
 use crate::Result;
 use crate::output::Failure;
 use clap::{Arg, ArgAction, ArgMatches, Command};
@@ -12,11 +13,8 @@ use std::fs::{self, File};
 use std::hash::Hasher;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 
 const NAME: &str = ".faultlab-written";
-
-static IS_FORCED: AtomicBool = AtomicBool::new(false);
 
 /// Adds `--force` to a subcommand that writes results.
 pub(crate) fn with_force(command: Command) -> Command {
@@ -28,10 +26,9 @@ pub(crate) fn with_force(command: Command) -> Command {
     command.arg(Arg::new("force").long("force").global(true).action(ArgAction::SetTrue).help(help))
 }
 
-/// Puts `--force` into effect, if the command line has it.
-pub(crate) fn read_force(matches: &ArgMatches) {
+pub(crate) fn is_forced(matches: &ArgMatches) -> bool {
     let given = matches.subcommand().map(|(_, given)| given.try_get_one("force"));
-    IS_FORCED.store(matches!(given, Some(Ok(Some(true)))), Ordering::Relaxed);
+    matches!(given, Some(Ok(Some(true))))
 }
 
 /// What would be lost with a file.
@@ -46,21 +43,22 @@ pub(super) enum State {
 
 pub(super) struct Record {
     folder: PathBuf,
+    force: bool,
     /// Names and digests. While a file is being replaced, it has the old digest and the new one.
     pub(super) entries: BTreeSet<(String, String)>,
 }
 
 impl Record {
     /// A record that is missing or damaged is empty, so all files are kept.
-    pub(super) fn of(folder: &Path) -> Self {
+    pub(super) fn of(folder: &Path, force: bool) -> Self {
         let entries = fs::read(folder.join(NAME)).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-        Self { folder: folder.into(), entries: entries.unwrap_or_default() }
+        Self { folder: folder.into(), force, entries: entries.unwrap_or_default() }
     }
 
     pub(super) fn state(&self, name: &str) -> State {
         let place = self.folder.join(name);
         let has_content = place.symlink_metadata().is_ok_and(|file| file.len() > 0);
-        if !has_content || super::batch::is_stream(&place) || IS_FORCED.load(Ordering::Relaxed) {
+        if !has_content || super::batch::is_stream(&place) || self.force {
             State::Replaceable
         } else if !self.entries.iter().any(|(known, _)| known == name) {
             State::Unknown
@@ -100,23 +98,23 @@ pub(super) fn refusal(place: &Path, state: State) -> Failure {
 }
 
 /// Refuses, before long work, a file that the user has named for its result and that would not be replaced.
-pub(crate) fn check_file(place: &Path) -> Result<()> {
+pub(crate) fn check_file(cx: &Context, place: &Path) -> Result<()> {
     let (folder, name) = super::split(place)?;
     if place.is_dir() {
         return Err(unwritable(place, &io::ErrorKind::IsADirectory.into()));
     }
     let _folder = lock::wait(folder);
-    match Record::of(folder).state(&name) {
+    match Record::of(folder, cx.force).state(&name) {
         State::Replaceable => Ok(()),
         state => Err(refusal(place, state)),
     }
 }
 
 /// The same for those files of a [folder of results](super::Batch::new) that the work will replace.
-pub(crate) fn check_results(folder: &Path, is_replaced: impl Fn(&str) -> bool) -> Result<()> {
+pub(crate) fn check_results(cx: &Context, folder: &Path, is_replaced: impl Fn(&str) -> bool) -> Result<()> {
     // Another process may be replacing them.
     let _folder = lock::wait(folder);
-    let record = Record::of(folder);
+    let record = Record::of(folder, cx.force);
     match record.entries.iter().find(|(name, _)| is_replaced(name) && record.state(name) == State::Edited) {
         Some((name, _)) => Err(refusal(&folder.join(name), State::Edited)),
         None => Ok(()),

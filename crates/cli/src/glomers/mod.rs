@@ -6,7 +6,7 @@ mod scenario;
 
 use super::numbers::how_many;
 use super::output::{self, Failure};
-use super::{Exit, files, run};
+use super::{Context, Exit, files, run};
 use clap::Parser;
 use faultlab_programs::{Process, Scenario};
 use faultlab_scenario::{AnyPattern, Problem, help_for};
@@ -66,7 +66,7 @@ struct Line<A: clap::Args> {
     arguments: A,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let (level, options) = choose(arguments)?;
     if options.servers() == 1 && options.faults().any(|kind| kind == "partition") {
         return Err(Failure::input(
@@ -77,7 +77,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let count = if arguments.print { 1 } else { arguments.test_count };
     let seeds = arguments.seed..arguments.seed.saturating_add(count).min(1 << 63);
     for seed in seeds {
-        let exit = run_seed(arguments, level, &options, seed)?;
+        let exit = run_seed(cx, arguments, level, &options, seed)?;
         if exit != Exit::Passed {
             return Ok(exit);
         }
@@ -86,7 +86,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 }
 
 /// Saves the scenario with this seed, and runs it.
-fn run_seed(arguments: &Arguments, level: Option<&Level>, options: &Options, seed: u64) -> super::Result {
+fn run_seed(cx: &Context, arguments: &Arguments, level: Option<&Level>, options: &Options, seed: u64) -> super::Result {
     let text = scenario::of(arguments, level, options, seed).text(&[]);
     // The user wrote options and no file, so a problem has no line to show.
     let refuse = |problem: &Problem| Failure::input(&problem.message, problem.help.clone().unwrap_or_default());
@@ -102,8 +102,8 @@ fn run_seed(arguments: &Arguments, level: Option<&Level>, options: &Options, see
     }
     let name = level.map_or(options.workload(), |level| level.name);
     let place = arguments.out.join(scenario.pattern()).join(name).with_extension("toml");
-    files::write_at(&place, files::Place::Results, scenario.document().text(&[]))?;
-    run::run(&run_arguments(arguments, &place))
+    files::write_at(cx, &place, files::Place::Results, scenario.document().text(&[]))?;
+    run::run(cx, &run_arguments(arguments, &place))
 }
 
 /// The level, if one is named, and the options with those that it stands for.

@@ -9,7 +9,7 @@ pub(super) mod words;
 
 use super::files::{self, Batch};
 use super::layout::wrapped;
-use super::{Result, explorer, json, numbers, output, progress, text};
+use super::{Context, Result, explorer, json, numbers, output, progress, text};
 use faultlab_check::Verdict;
 use faultlab_core::engine::{Share, Span};
 use faultlab_ops::api::results;
@@ -87,22 +87,27 @@ pub(super) struct Arguments {
 
 const PAGE: &str = "index.html";
 
-pub(super) fn run(arguments: &Arguments) -> Result {
-    let loaded = files::open(&arguments.file)?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
+    let loaded = files::open(cx, &arguments.file)?;
     let mut options = impact::Options::default();
     options.lasts = arguments.lasts;
     options.slow = arguments.slow;
     options.peak = arguments.peak;
     options.every_instance = arguments.every_instance;
     options.cures = arguments.cures;
-    let folder = arguments.out.join(loaded.pattern().name()).join(files::results_of(&arguments.file)).join("impact");
-    files::check_results(&folder, |_| !arguments.no_files)?;
+    let folder =
+        arguments.out.join(loaded.pattern().name()).join(files::results_of(cx, &arguments.file)).join("impact");
+    files::check_results(cx, &folder, |_| !arguments.no_files)?;
     let folder = (!arguments.no_files).then_some(&*folder);
     let Arguments { verbose, json: is_json, markdown: is_markdown, .. } = *arguments;
     let (ranking, verdict, text) = match &arguments.against {
         Some(old) => {
-            let comparison =
-                impact::compare(&loaded, &files::open(old)?, &options, &mut progress::counting_runs(arguments.jobs))?;
+            let comparison = impact::compare(
+                &loaded,
+                &files::open(cx, old)?,
+                &options,
+                &mut progress::counting_runs(arguments.jobs),
+            )?;
             let text = match (is_json, is_markdown) {
                 (true, _) => json::line(&results::impact::comparison(&comparison, folder)),
                 (_, true) => markdown::comparison(&comparison, verbose),
@@ -116,14 +121,14 @@ pub(super) fn run(arguments: &Arguments) -> Result {
             let text = match (is_json, is_markdown) {
                 (true, _) => json::line(&results::impact::json(&ranking, folder)),
                 (_, true) => markdown::ranking(&ranking, verbose),
-                _ => report::text(&ranking, folder, verbose),
+                _ => report::text(cx, &ranking, folder, verbose),
             };
             let verdict = if ranking.is_complete() { Verdict::Pass } else { Verdict::Unknown };
             (Some(ranking), verdict, text)
         }
     };
     let written = ranking.as_ref().zip(folder);
-    written.map(|(ranking, folder)| write(folder, ranking)).transpose()?;
+    written.map(|(ranking, folder)| write(cx, folder, ranking)).transpose()?;
     let tolerance = ranking.as_ref().zip(arguments.tolerate).map(|(ranking, share)| report::tolerance(ranking, share));
     match &tolerance {
         _ if is_json => output::data(&text)?,
@@ -143,8 +148,8 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     Ok([Verdict::Fail, Verdict::Unknown].into_iter().find(|bad| verdicts.contains(bad)).unwrap_or(verdict).into())
 }
 
-fn write(folder: &Path, ranking: &Ranking) -> Result<()> {
-    let mut batch = Batch::new(folder)?;
+fn write(cx: &Context, folder: &Path, ranking: &Ranking) -> Result<()> {
+    let mut batch = Batch::new(cx, folder)?;
     batch.put(PAGE, page::html(ranking))?;
     batch.put("impact.json", json::pretty(&results::impact::json(ranking, Some(Path::new("")))))?;
     for row in ranking.rows.iter().chain(&ranking.events) {

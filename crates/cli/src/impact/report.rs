@@ -1,6 +1,7 @@
 //! A ranking and a comparison as text.
 
 use super::{PAGE, words};
+use crate::Context;
 use crate::layout::{Columns, FACT, fact, one_line, wrapped};
 use crate::numbers::{count, thousands};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
@@ -16,7 +17,7 @@ pub(super) const SHOWN: usize = 10;
 const EVENTS_SHOWN: usize = 5;
 
 /// The worst rows or all of them, and their cures. `folder` has the files that were written.
-pub(crate) fn text(ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -> String {
+pub(crate) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -> String {
     let shown = |most| if is_verbose { usize::MAX } else { most };
     let mut out = format!("{}\n", styled(BOLD, &one_line(&ranking.title)));
     let _ = writeln!(out, "{}\n", styled(DIM, &wrapped(&words::method(ranking), "")));
@@ -29,7 +30,7 @@ pub(crate) fn text(ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -
     out.extend(words::remarks(ranking).iter().map(|(about, remark)| fact(about, &wrapped(remark, FACT))));
     if let (Some(folder), Some(worst)) = (folder, ranking.rows.first()) {
         out.push_str(&fact("Details", &folder.join(PAGE).display().to_string()));
-        out.push_str(&fact("Run a row", &text::replay(&folder.join(&worst.target.file), "")));
+        out.push_str(&fact("Run a row", &text::replay_written(cx, &folder.join(&worst.target.file))));
     }
     out.trim_end().to_owned() + "\n"
 }

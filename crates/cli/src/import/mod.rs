@@ -8,7 +8,7 @@ mod sources;
 pub(super) use sources::{Render, Sources};
 
 use super::judge::bytes;
-use super::{Exit, catalogue, files, output};
+use super::{Context, Exit, files, output};
 use faultlab_import::Kind;
 use faultlab_ops::Control;
 use faultlab_ops::import::{self, File};
@@ -68,8 +68,8 @@ fn kinds() -> clap::builder::PossibleValuesParser {
     Kind::NAMED.iter().map(|(name, _)| *name).collect::<Vec<_>>().into()
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let sources = Sources::find(&arguments.files, if arguments.render { Render::Always } else { Render::Ask })?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let sources = Sources::find(cx, &arguments.files, if arguments.render { Render::Always } else { Render::Ask })?;
     if let Some(out) = &arguments.out {
         files::keep_inputs(out, &sources.paths.iter().chain(&arguments.corrections).collect::<Vec<_>>())?;
     }
@@ -79,12 +79,12 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     let import = import::import(sources.read(), &options, &mut control)?;
     let correct = |path: &PathBuf| {
         let corrections = File::new(path.display().to_string(), bytes::text(path, "name a file of settings")?);
-        import::correct(catalogue::all(), &import.imported, &corrections)
+        import::correct(&cx.patterns, &import.imported, &corrections)
     };
     let corrected = arguments.corrections.as_ref().map(correct).transpose()?;
     let scenario = corrected.as_ref().map_or(&import.imported.scenario, |corrected| &corrected.scenario);
     match &arguments.out {
-        Some(place) => files::write(place, scenario)?,
+        Some(place) => files::write(cx, place, scenario)?,
         None => output::data(scenario)?,
     }
     output::note((report::summary(&import.imported) + &report::notes(&import) + &sources.report()).trim_end());
@@ -94,7 +94,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         return Ok(Exit::Passed);
     }
     if !arguments.no_check {
-        let verification = import::verify(catalogue::all(), &import.imported, &mut control)?;
+        let verification = import::verify(&cx.patterns, &import.imported, &mut control)?;
         output::note(report::checks(&import.imported, &verification).trim_end());
     }
     Ok(Exit::Passed)

@@ -5,7 +5,7 @@ use super::{HELP, STDIN, folders};
 use crate::judge::bytes;
 use crate::layout::{FACT, fact, wrapped};
 use crate::output::{self, Failure};
-use crate::{Result, catalogue};
+use crate::{Context, Result};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_ops::import::File;
 use std::io::{self, IsTerminal};
@@ -51,7 +51,7 @@ pub(crate) struct Sources {
 }
 
 impl Sources {
-    pub(crate) fn find(paths: &[PathBuf], render: Render) -> Result<Self> {
+    pub(crate) fn find(cx: &Context, paths: &[PathBuf], render: Render) -> Result<Self> {
         let mut sources = Self::default();
         let mut skipped = Vec::new();
         for path in paths {
@@ -62,7 +62,7 @@ impl Sources {
         }
         sources.note("Not read unless you name them", &skipped);
         let packages = sources.take_packages(paths)?;
-        refuse_variants(&packages)?;
+        refuse_variants(cx, &packages)?;
         let mut unrendered = Vec::new();
         for package in &packages {
             if package.is_plain() && render != Render::Always {
@@ -74,7 +74,7 @@ impl Sources {
         if render == Render::Always || render == Render::Ask && user_agrees(&unrendered) {
             unrendered.iter().try_for_each(|package| sources.add_rendered(package))?;
         } else {
-            sources.leave_out(&unrendered, paths)?;
+            sources.leave_out(cx, &unrendered, paths)?;
         }
         Ok(sources)
     }
@@ -142,7 +142,7 @@ impl Sources {
     }
 
     /// Leaves out packages with a note. If that leaves no service of one of the user's paths, it is refused.
-    fn leave_out(&mut self, packages: &[&Package], paths: &[PathBuf]) -> Result<()> {
+    fn leave_out(&mut self, cx: &Context, packages: &[&Package], paths: &[PathBuf]) -> Result<()> {
         for path in paths {
             let Some(first) = packages.iter().find(|package| package.file.starts_with(path)) else { continue };
             let others = self.files.iter().filter(|found| real(&found.path).starts_with(real(path)));
@@ -150,33 +150,33 @@ impl Sources {
             if faultlab_ops::import(others, &super::options(), &mut faultlab_ops::Control::default()).is_err() {
                 let what = if first.is_chart() { "a Helm chart" } else { "a kustomization" };
                 let message = format!("{}: this describes {what}, which is not rendered", first.file.display());
-                return Err(Failure::input(message, cure(packages)));
+                return Err(Failure::input(message, cure(cx, packages)));
             }
         }
         if !packages.is_empty() {
             let folders = listed(&packages.iter().map(|package| package.folder()).collect::<Vec<_>>());
             self.notes.push(format!(
                 "Not rendered, so their services are left out: {folders}. To have them, {} with your other files.",
-                cure(packages)
+                cure(cx, packages)
             ));
         }
         Ok(())
     }
 }
 
-fn refuse_variants(packages: &[Package]) -> Result<()> {
+fn refuse_variants(cx: &Context, packages: &[Package]) -> Result<()> {
     let has_variant = |one: &&Package| packages.iter().any(|other| one.file != other.file && one.is_variant_of(other));
     let variants: Vec<&Package> = packages.iter().filter(has_variant).collect();
     let Some(first) = variants.first() else { return Ok(()) };
     let choices = listed(&variants.iter().map(|variant| variant.folder()).collect::<Vec<_>>());
-    let help = format!("name one of them and {}", cure(&[first]));
+    let help = format!("name one of them and {}", cure(cx, &[first]));
     Err(Failure::input(format!("these are variants of one system, and cannot be mixed: {choices}"), help))
 }
 
-fn cure(packages: &[&Package]) -> String {
+fn cure(cx: &Context, packages: &[&Package]) -> String {
     let commands: Vec<String> = packages.iter().map(|package| package.command()).collect();
     let all = if let [only] = &commands[..] { only.clone() } else { format!("({})", commands.join("; echo ---; ")) };
-    format!("add --render to the command, or run `{all} | {} import -`", catalogue::program())
+    format!("add --render to the command, or run `{all} | {} import -`", cx.program)
 }
 
 /// Shows the commands and asks, if there is a terminal. No answer is a no.

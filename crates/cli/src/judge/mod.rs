@@ -9,7 +9,7 @@ mod run_folder;
 
 use super::files::{self, Place};
 use super::output::{self, BOLD, Failure, Report as _, styled};
-use super::{Exit, Result};
+use super::{Context, Exit, Result};
 use faultlab_history::history::{BadHistory, Datum, Format};
 use faultlab_history::judgement::{Assessment, Consistency, Keys, MODELS, Request, Subject};
 use faultlab_history::transactions::{Level, Visibility};
@@ -128,8 +128,8 @@ pub(super) fn named<T: Copy>(all: &[(&'static str, T)], name: &str) -> Option<T>
     all.iter().find(|(other, _)| *other == name).map(|(_, value)| *value)
 }
 
-pub(super) fn run(arguments: &Arguments) -> Result {
-    keep_inputs(arguments)?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
+    keep_inputs(cx, arguments)?;
     let mut rows = Vec::new();
     let mut drawn = false;
     let mut report = arguments.report.as_deref().map(Report::new);
@@ -141,7 +141,7 @@ pub(super) fn run(arguments: &Arguments) -> Result {
                 true => output::data(&print::json(path, assessment, request))?,
                 false => output::result(&print::summary(path, assessment))?,
             }
-            drawn |= !drawn && draw(assessment, arguments)?;
+            drawn |= !drawn && draw(cx, assessment, arguments)?;
         }
         if let (Some(report), Ok(Ruling { assessment, request, .. })) = (&mut report, &mut outcome) {
             report.consider(path, assessment, request);
@@ -155,19 +155,19 @@ pub(super) fn run(arguments: &Arguments) -> Result {
         output::note(&format!("There is no violation to draw, so {} was not written", path.display()));
     }
     if let Some(report) = report {
-        report.write()?;
+        report.write(cx)?;
     }
     Ok(exit(&rows))
 }
 
 /// Refuses results that would replace a history, or each other. Of a folder the history in it counts.
-fn keep_inputs(arguments: &Arguments) -> Result<()> {
+fn keep_inputs(cx: &Context, arguments: &Arguments) -> Result<()> {
     let found = arguments.files.iter().filter_map(|path| inputs::find(path).ok());
     let clients = arguments.files.iter().flat_map(|path| etcd::clients(path));
     let histories: Vec<PathBuf> = arguments.files.iter().cloned().chain(found).chain(clients).collect();
     for place in [&arguments.svg, &arguments.report].into_iter().flatten() {
         files::keep_inputs(place, &histories)?;
-        files::check_file(place)?;
+        files::check_file(cx, place)?;
     }
     if arguments.svg.is_some() && arguments.svg == arguments.report {
         return Err(Failure::input("--svg and --report name the same file", "choose another name for one of them"));
@@ -183,17 +183,17 @@ fn exit(rows: &[Row]) -> Exit {
     rows.iter().map(exit).max().unwrap_or(Exit::Passed)
 }
 
-fn draw(assessment: &Assessment, arguments: &Arguments) -> Result<bool> {
+fn draw(cx: &Context, assessment: &Assessment, arguments: &Arguments) -> Result<bool> {
     let (Some(path), Some(picture)) = (&arguments.svg, &assessment.judged.judgement.picture) else { return Ok(false) };
     let chart = charts::draw_violation_during(picture, &assessment.nemesis, charts::Format::Svg)
         .map_err(|error| Failure::input(format!("the picture cannot be drawn: {error}"), "leave out --svg"))?;
-    write(path, &chart.bytes)?;
+    write(cx, path, &chart.bytes)?;
     Ok(true)
 }
 
 /// Writes a file whole or not at all.
-fn write(path: &Path, bytes: &[u8]) -> Result<()> {
-    files::write_at(path, Place::Named, bytes)?;
+fn write(cx: &Context, path: &Path, bytes: &[u8]) -> Result<()> {
+    files::write_at(cx, path, Place::Named, bytes)?;
     output::note(&format!("Wrote {}", styled(BOLD, &path.display().to_string())));
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! `--report`: the page of a history.
 
 use super::{Result, write};
+use crate::Context;
 use crate::output;
 use faultlab_history::history::{History, Incident};
 use faultlab_history::judgement::{Assessment, Judged, Request, Subject};
@@ -41,7 +42,7 @@ impl<'a> Report<'a> {
     }
 
     /// Writes the page.
-    pub(super) fn write(self) -> Result<()> {
+    pub(super) fn write(self, cx: &Context) -> Result<()> {
         let to = self.to.display();
         let Some(Found { path, judged, history, nemesis, request }) = self.found else {
             output::note(&format!("There is no history to show, so {to} was not written"));
@@ -63,6 +64,6 @@ impl<'a> Report<'a> {
             orders: &orders,
             nemesis: &nemesis,
         });
-        write(self.to, page.as_bytes())
+        write(cx, self.to, page.as_bytes())
     }
 }

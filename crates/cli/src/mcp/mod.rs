@@ -19,7 +19,7 @@ mod source;
 mod tools;
 
 use super::output::Failure;
-use super::{Exit, Result, files};
+use super::{Context, Exit, Result, files};
 use faultlab_scenario::sandbox;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -52,8 +52,9 @@ pub(super) struct Arguments {
 }
 
 /// What holds for all calls.
-#[derive(Clone)]
-struct Settings {
+struct Shared {
+    cx: Context,
+    kept: source::Kept,
     /// It ends with a slash.
     site: String,
     time: Duration,
@@ -61,7 +62,7 @@ struct Settings {
     memory: u64,
 }
 
-pub(super) fn run(arguments: &Arguments) -> Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
     let folder = arguments.folder.canonicalize().map_err(|error| files::unreadable(&arguments.folder, &error))?;
     // The paths in calls, and those in the commands of answers, begin here.
     std::env::set_current_dir(&folder).map_err(|error| {
@@ -71,7 +72,13 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     sandbox::confine(folder);
     let site = arguments.site.clone().or_else(published_site).unwrap_or_else(|| LOCAL_SITE.to_owned());
     let time = Duration::from_secs(arguments.within);
-    server::serve(Settings { site, time, memory: u64::from(arguments.memory) << 20 })?;
+    server::serve(Shared {
+        cx: cx.clone(),
+        kept: source::Kept::default(),
+        site,
+        time,
+        memory: u64::from(arguments.memory) << 20,
+    })?;
     Ok(Exit::Passed)
 }
 

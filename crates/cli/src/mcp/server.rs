@@ -3,7 +3,7 @@
 //! Simulations take turns: each uses all cores, and the limit of memory holds for the whole process. Lookups have a queue of their
 //! own, so they never wait for a simulation. Each call has its own token, which stops it when it is cancelled or reaches a limit.
 
-use super::Settings;
+use super::Shared;
 use super::answer::Answer;
 use super::input::Input;
 use super::lines::{self, Line};
@@ -18,6 +18,7 @@ use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::panic::{self, AssertUnwindSafe};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::sync::mpsc::{self, SyncSender};
 use std::time::{Duration, Instant};
 use std::{io, thread};
@@ -115,7 +116,7 @@ const SIMULATIONS: usize = 1;
 const GRACE: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(1)];
 
 struct Server {
-    settings: Settings,
+    shared: Arc<Shared>,
     session: Session,
     queues: [Queue; 2],
     events: SyncSender<Event>,
@@ -124,7 +125,7 @@ struct Server {
 }
 
 /// Serves until the input has ended and every request has its reply, which is an error if its time of [`GRACE`] is over.
-pub(super) fn serve(settings: Settings) -> Result<()> {
+pub(super) fn serve(shared: Shared) -> Result<()> {
     // With little room here, a client that writes without pause has to wait.
     let (events, received) = mpsc::sync_channel(1);
     let reader = events.clone();
@@ -136,7 +137,13 @@ pub(super) fn serve(settings: Settings) -> Result<()> {
         let _ = reader.send(Event::Closed);
     })?;
     let has_client = !is_reading_a_file();
-    let mut server = Server { settings, session: Session::default(), queues: Default::default(), events, has_client };
+    let mut server = Server {
+        shared: Arc::new(shared),
+        session: Session::default(),
+        queues: Default::default(),
+        events,
+        has_client,
+    };
     let mut closed: Option<Instant> = None;
     while closed.is_none() || server.open().next().is_some() {
         let is_idle = server.open().next().is_none();
@@ -227,7 +234,7 @@ impl Server {
     }
 
     fn enforce_limits(&mut self, queue: usize) {
-        let Settings { time, memory, .. } = self.settings;
+        let Shared { time, memory, .. } = *self.shared;
         let Queue { running, waiting } = &mut self.queues[queue];
         let Some(running) = running else { return };
         // Requests from a file can wait, unless a call does not stop at its limit.
@@ -257,10 +264,10 @@ impl Server {
         let Some(Waiting { open, tool, input, .. }) = waiting.pop_front() else { return };
         let cancellation = Cancellation::default();
         let since = Instant::now();
-        let most_memory = self.settings.memory.max(check::resident().unwrap_or(0) + LEAST_MEMORY);
+        let most_memory = self.shared.memory.max(check::resident().unwrap_or(0) + LEAST_MEMORY);
         // A search ends early enough to report what it has found.
-        let search_until = since + self.settings.time * 2 / 3;
-        let call = Call { input, site: self.settings.site.clone(), search_until, cancellation: cancellation.clone() };
+        let search_until = since + self.shared.time * 2 / 3;
+        let call = Call { input, shared: Arc::clone(&self.shared), search_until, cancellation: cancellation.clone() };
         let events = self.events.clone();
         let started = spawn(move || {
             let answer = panic::catch_unwind(AssertUnwindSafe(|| call.cancellation.scope(|| tool.call(&call))));

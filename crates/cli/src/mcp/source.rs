@@ -3,10 +3,11 @@
 //! The server writes no file. It keeps the texts that it is given or makes in memory, under names that later calls can use.
 
 use super::answer::{Answer, LONGEST_FACT};
-use super::input::{Input, typed};
+use super::input::typed;
+use super::tools::Call;
 use crate::files::{self, carried};
 use crate::output::Failure;
-use crate::{Result, catalogue, text};
+use crate::{Context, Result, text};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use faultlab_core::engine::digest::Digest;
 use faultlab_ops::{Limits, Loaded, Source};
@@ -16,7 +17,7 @@ use flate2::{Compression, write::ZlibEncoder};
 use std::collections::VecDeque;
 use std::io::Write as _;
 use std::path::Path;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 /// How many texts are kept. The one that was used least recently goes first.
 const MOST_KEPT: usize = 64;
@@ -24,29 +25,28 @@ const MOST_KEPT: usize = 64;
 /// The playground takes no longer text from a link, and no larger seed.
 const LARGEST_IN_A_LINK: (usize, u64) = (256 << 10, 999_999_999_999_999);
 
-/// Names and texts.
-static KEPT: Mutex<VecDeque<(String, String)>> = Mutex::new(VecDeque::new());
+/// The texts that the server keeps, with their names.
+#[derive(Default)]
+pub(super) struct Kept(Mutex<VecDeque<(String, String)>>);
 
-fn all_kept() -> MutexGuard<'static, VecDeque<(String, String)>> {
-    KEPT.lock().unwrap_or_else(PoisonError::into_inner)
-}
+impl Kept {
+    /// Keeps a text, and returns its name, such as `shrunk-1f0c22ab.toml`. The same text always gets the same name.
+    fn insert(&self, kind: &str, text: &str) -> String {
+        let name = format!("{kind}-{}.toml", &format!("{:032x}", Digest::of(&text))[..8]);
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|(other, _)| *other != name);
+        all.push_front((name.clone(), text.to_owned()));
+        all.truncate(MOST_KEPT);
+        name
+    }
 
-/// Keeps a text, and returns its name, such as `shrunk-1f0c22ab.toml`. The same text always gets the same name.
-fn keep(kind: &str, text: &str) -> String {
-    let name = format!("{kind}-{}.toml", &format!("{:032x}", Digest::of(&text))[..8]);
-    let mut all = all_kept();
-    all.retain(|(other, _)| *other != name);
-    all.push_front((name.clone(), text.to_owned()));
-    all.truncate(MOST_KEPT);
-    name
-}
-
-fn kept(name: &str) -> Option<String> {
-    let mut all = all_kept();
-    let place = all.iter().position(|(other, _)| other == name)?;
-    let (name, text) = all.remove(place)?;
-    all.push_front((name, text.clone()));
-    Some(text)
+    fn get(&self, name: &str) -> Option<String> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let place = all.iter().position(|(other, _)| other == name)?;
+        let (name, text) = all.remove(place)?;
+        all.push_front((name, text.clone()));
+        Some(text)
+    }
 }
 
 /// The limits of the playground, so that a link gives the same run, but with all cores.
@@ -57,11 +57,12 @@ pub(super) fn limits() -> Limits {
 }
 
 /// The scenario that the arguments of a call name.
-pub(super) fn of(input: &Input) -> Result<Loaded> {
+pub(super) fn of(call: &Call) -> Result<Loaded> {
+    let input = &call.input;
     let mut source = match (input.text("scenario"), input.text("text")) {
         // A scenario with several lines is a text in the wrong argument.
-        (Some(name), None) if !name.contains('\n') => named(name)?,
-        (None, Some(text)) => in_memory("scenario", text)?,
+        (Some(name), None) if !name.contains('\n') => named(call, name)?,
+        (None, Some(text)) => in_memory(call, "scenario", text)?,
         _ => {
             let help = "`scenario` is a name such as raft/leader_isolated or a path, and `text` is TOML";
             return Err(Failure::input("give either `scenario` or `text`", help));
@@ -73,34 +74,39 @@ pub(super) fn of(input: &Input) -> Result<Loaded> {
     if let Some(class) = input.text("class") {
         source.class = class.parse().map_err(|help| Failure::input(format!("there is no class `{class}`"), help))?;
     }
-    load(source)
+    load(call.cx(), source)
 }
 
 /// A text that is kept, a file of the folder or one that the program carries, or one of its variants as `FILE#VARIANT`.
-pub(super) fn named(name: &str) -> Result<Source> {
+pub(super) fn named(call: &Call, name: &str) -> Result<Source> {
     let path = Path::new(name);
     let file = files::file_of(path);
-    let text = kept(&file.display().to_string()).map_or_else(|| files::read_text(file), Ok)?;
+    let text =
+        call.shared.kept.get(&file.display().to_string()).map_or_else(|| files::read_text(call.cx(), file), Ok)?;
     let mut source = Source::new(files::name_of_source(file), text);
     source.variant = files::name_of(path).map(str::to_owned);
     Ok(source)
 }
 
 /// A text that has no file. It is kept under a name that begins with its kind.
-pub(super) fn in_memory(kind: &str, text: &str) -> Result<Source> {
+pub(super) fn in_memory(call: &Call, kind: &str, text: &str) -> Result<Source> {
     let most = limits().bytes;
-    if text.len() > most { Err(Failure::TooLarge(most)) } else { Ok(Source::new(keep(kind, text), text)) }
+    if text.len() > most {
+        Err(Failure::TooLarge(most))
+    } else {
+        Ok(Source::new(call.shared.kept.insert(kind, text), text))
+    }
 }
 
-pub(super) fn load(source: Source) -> Result<Loaded> {
-    files::load_source(source, &limits()).map_err(|failure| match failure {
+pub(super) fn load(cx: &Context, source: Source) -> Result<Loaded> {
+    files::load_source(cx, source, &limits()).map_err(|failure| match failure {
         Failure::StartsPrograms(_) => no_programs(),
         _ => failure,
     })
 }
 
 /// The command that does the same as a tool.
-pub(super) fn command(loaded: &Loaded, verb: &str, options: &[String]) -> String {
+pub(super) fn command(cx: &Context, loaded: &Loaded, verb: &str, options: &[String]) -> String {
     let Source { name, variant, changes, seed, class, .. } = loaded.source();
     // Commands run all variants of a file, unless a `#` follows its name.
     let path = match loaded.variants() {
@@ -112,19 +118,19 @@ pub(super) fn command(loaded: &Loaded, verb: &str, options: &[String]) -> String
     if *class != Class::Written {
         words.extend(["--class".to_owned(), class.to_string()]);
     }
-    text::command(verb, Path::new(&path), &(typed(&words) + &typed(options)))
+    text::command(cx, verb, Path::new(&path), &(typed(&words) + &typed(options)))
 }
 
 /// Adds what lets a user check a run: its digest, and the link that opens it.
-pub(super) fn attest(loaded: &Loaded, answer: Answer, site: &str, run: Option<&RunReport>) -> Answer {
+pub(super) fn attest(call: &Call, loaded: &Loaded, answer: Answer, run: Option<&RunReport>) -> Answer {
     let digest = run.map(|run| run.digest.to_string()).unwrap_or_default();
-    let link = match fragment(loaded, &digest) {
-        _ if catalogue::is_own(loaded.pattern().name()) => String::new(),
-        Some(fragment) => format!("{site}playground.html#{fragment}"),
+    let link = match fragment(call.cx(), loaded, &digest) {
+        _ if call.cx().is_own(loaded.pattern().name()) => String::new(),
+        Some(fragment) => format!("{}playground.html#{fragment}", call.shared.site),
         None => "the scenario is too large for a link; open its file in the playground".to_owned(),
     };
     let file = &loaded.source().name;
-    let note = kept(file).map(|_| {
+    let note = call.shared.kept.get(file).map(|_| {
         format!("{file} is only in the server's memory. Tools take it as `scenario`, and `explain` shows its text.")
     });
     answer.with("Digest", &digest).with("Playground", &link).with("File", &note.unwrap_or_default())
@@ -146,7 +152,7 @@ fn portable(loaded: &Loaded) -> Source {
 }
 
 /// The fragment of a link, as the guide to the playground describes it.
-fn fragment(loaded: &Loaded, digest: &str) -> Option<String> {
+fn fragment(cx: &Context, loaded: &Loaded, digest: &str) -> Option<String> {
     let Source { name, text, variant, changes, seed, class, .. } = portable(loaded);
     let mut pairs = vec![("version", env!("CARGO_PKG_VERSION").to_owned())];
     pairs.extend((!digest.is_empty()).then(|| ("digest", digest.to_owned())));
@@ -155,8 +161,8 @@ fn fragment(loaded: &Loaded, digest: &str) -> Option<String> {
     pairs.extend(seed.map(|seed| ("seed", seed.to_string())));
     pairs.extend((class != Class::Written).then(|| ("class", class.to_string())));
     // The site has the shipped scenarios. A file of the folder may have the name of one, and another text.
-    let shipped = carried::all().iter().find(|(_, shipped)| *shipped == text);
-    pairs.push(match shipped.filter(|_| carried::text(Path::new(&name)).is_some()) {
+    let shipped = cx.scenarios().iter().find(|(_, shipped)| *shipped == text);
+    pairs.push(match shipped.filter(|_| carried::text(cx, Path::new(&name)).is_some()) {
         Some((name, _)) => ("scenario", name.trim_end_matches(".toml").to_owned()),
         None if text.len() > LARGEST_IN_A_LINK.0 => return None,
         None => ("toml", packed(&text)?),

@@ -4,6 +4,7 @@
 //! cache, which cargo empties. A command that came by `cargo install --git URL` is listed beside its folder, in `.crates.toml`, with
 //! the URL and the commit.
 
+use crate::Context;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 use toml::{Table, Value};
@@ -18,9 +19,9 @@ pub(super) enum Dependency {
 
 impl Dependency {
     /// The source that this command was built from; `None` if it cannot be found any more.
-    pub(super) fn own() -> Option<Self> {
+    pub(super) fn own(cx: &Context) -> Option<Self> {
         // Cargo may take its copy of a repository away again, so the repository comes first.
-        let source = Path::new(crate::catalogue::build().source);
+        let source = Path::new(cx.build.source);
         installed().or_else(|| is_source(source).then(|| Self::Folder(source.to_owned())))
     }
 

@@ -10,6 +10,7 @@ mod dependency;
 use super::Exit;
 use super::files::{Batch, Place};
 use super::output::{self, Failure};
+use crate::Context;
 use application::{Language, Template};
 use dependency::Dependency;
 use std::fs;
@@ -84,7 +85,7 @@ const SCHEMARS: &str = "schemars = \"1.2\"\nserde = ";
 /// The name in the template.
 const EXAMPLE: &str = "counter";
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let name = &arguments.name;
     let language = language(arguments)?;
     let is_crate = language.is_none_or(|language| language == Language::Rust);
@@ -97,17 +98,17 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         let help = "choose another name, or take away what is there; nothing was changed";
         return Err(Failure::input(format!("there is a file or folder `{name}` already"), help));
     }
-    let against = arguments.against.as_deref().map(against::Template::of).transpose()?;
+    let against = arguments.against.as_deref().map(|name| against::Template::of(cx, name)).transpose()?;
     let (mut files, commands, feature) = match (language.map(Template::of), against) {
         (Some(template), _) => (template.files(), template.commands(), Some("application")),
         (None, Some(template)) => (template.files(), vec!["cargo test"], Some(template.feature)),
         (None, None) => (actor_files(arguments.pattern), vec!["cargo test"], None),
     };
     if is_crate {
-        let dependency = dependency(arguments)?.text(feature);
+        let dependency = dependency(cx, arguments)?.text(feature);
         files.iter_mut().for_each(|(_, text)| *text = fill(text, name, &dependency));
     }
-    write(name, &files).map_err(|failure| {
+    write(cx, name, &files).map_err(|failure| {
         Failure::input(failure.message(), "go to a folder in which you may write, and where there is room")
     })?;
     output::result(&format!("Wrote {name}. Next:\n\n  cd {name}\n  {}\n", commands.join("\n  ")))?;
@@ -152,15 +153,15 @@ fn actor_files(is_pattern: bool) -> Vec<(&'static str, String)> {
 }
 
 /// Where the crate gets Faultlab from. A crate that could not be built is not written.
-fn dependency(arguments: &Arguments) -> super::Result<Dependency> {
+fn dependency(cx: &Context, arguments: &Arguments) -> super::Result<Dependency> {
     match (&arguments.git, &arguments.path) {
         (Some(url), _) => Ok(Dependency::Git(url.clone(), None)),
         (None, Some(folder)) => Dependency::at(folder).ok_or_else(|| {
             let message = format!("the source of Faultlab is not in {}", folder.display());
             Failure::input(message, "name the folder of a clone: the one with Faultlab's Cargo.toml and src/")
         }),
-        (None, None) => Dependency::own().ok_or_else(|| {
-            let place = super::catalogue::build().source;
+        (None, None) => Dependency::own(cx).ok_or_else(|| {
+            let place = cx.build.source;
             let message = format!("the source that this command was built from is gone: it was in {place}");
             let help = "say where Faultlab is: --path FOLDER for a clone, or --git URL for its repository; nothing was written";
             Failure::input(message, help)
@@ -208,8 +209,8 @@ fn usable(name: &str) -> String {
 }
 
 /// Writes the whole folder, or nothing.
-fn write(name: &str, files: &[(&str, String)]) -> super::Result<()> {
-    let mut batch = Batch::at(Path::new(name), Place::Working)?;
+fn write(cx: &Context, name: &str, files: &[(&str, String)]) -> super::Result<()> {
+    let mut batch = Batch::at(cx, Path::new(name), Place::Working)?;
     files.iter().try_for_each(|(file, text)| batch.put(file, text))?;
     batch.finish()
 }

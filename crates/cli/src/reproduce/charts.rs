@@ -1,5 +1,6 @@
 //! The charts of a study.
 
+use crate::Context;
 use crate::files::Batch;
 use crate::numbers::count;
 use crate::output::{self, BOLD, Failure, styled};
@@ -13,9 +14,9 @@ use std::path::Path;
 pub(super) const FOLDER: &str = "studies";
 
 /// Draws and writes every figure of the study.
-pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
+pub(super) fn draw(cx: &Context, out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
     let folder = out.join(FOLDER);
-    let mut batch = Batch::new(&folder)?;
+    let mut batch = Batch::new(cx, &folder)?;
     let mut written = Vec::new();
     let mut add = |name: &str, draw: &dyn Fn(Format) -> Result<Chart, ChartError>| -> crate::Result<()> {
         for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {

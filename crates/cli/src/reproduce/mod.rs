@@ -6,7 +6,7 @@ mod charts;
 mod sheet;
 
 use super::output::{self, BOLD, DIM, Failure, styled};
-use super::{Exit, cap, catalogue, progress};
+use super::{Context, Exit, progress};
 use crate::layout::wrapped;
 use crate::numbers::jobs;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -86,32 +86,32 @@ impl Known {
     }
 }
 
-fn models() -> impl Iterator<Item = &'static Model> {
-    catalogue::all().iter().flat_map(|pattern| pattern.models()).chain([&cap::MODEL])
+fn models(cx: &Context) -> impl Iterator<Item = &'static Model> {
+    cx.patterns.iter().flat_map(|pattern| pattern.models()).chain(cx.build.models)
 }
 
 /// Every result once, in the order of the patterns.
-fn all() -> Vec<Known> {
+fn all(cx: &Context) -> Vec<Known> {
     let of_pattern = |pattern: &&'static dyn faultlab_scenario::AnyPattern| {
         let studies = pattern.studies().iter().map(Known::Study);
         studies.chain(pattern.models().iter().map(Known::Model)).collect::<Vec<_>>()
     };
     let mut seen = OrderedSet::new();
-    let known = catalogue::all().iter().flat_map(of_pattern).chain([Known::Model(&cap::MODEL)]);
+    let known = cx.patterns.iter().flat_map(of_pattern).chain(cx.build.models.iter().map(Known::Model));
     known.filter(|known| seen.insert(known.name())).collect()
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let Some(name) = &arguments.name else {
         match arguments.json {
-            true => output::data(&list_json())?,
-            false => output::result(&list())?,
+            true => output::data(&list_json(cx))?,
+            false => output::result(&list(cx))?,
         }
         return Ok(Exit::Passed);
     };
-    crate::files::check_results(&arguments.out.join(charts::FOLDER), |file| file.starts_with(name.as_str()))?;
+    crate::files::check_results(cx, &arguments.out.join(charts::FOLDER), |file| file.starts_with(name.as_str()))?;
     let jobs = progress::threads(arguments.jobs);
-    let sheet = match find(name, arguments.changes().next().is_some())? {
+    let sheet = match find(cx, name, arguments.changes().next().is_some())? {
         Known::Study(study) => Sheet::of_study(study, arguments.trials, jobs),
         Known::Model(model) => {
             let values = model.at(arguments.changes());
@@ -124,17 +124,17 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
         false => output::result(&sheet::table(&sheet))?,
     }
     if !sheet.figures.is_empty() || sheet.law.is_some() {
-        charts::draw(&arguments.out, arguments.png, &sheet)?;
+        charts::draw(cx, &arguments.out, arguments.png, &sheet)?;
     }
     Ok(if sheet.agrees() { Exit::Passed } else { Exit::Violated })
 }
 
 /// The result of this name. A study and a model may share it: the one has chosen cases, the other parameters.
-fn find(name: &str, with_parameters: bool) -> super::Result<Known> {
-    if let Some(model) = models().find(|model| with_parameters && model.name == name) {
+fn find(cx: &Context, name: &str, with_parameters: bool) -> super::Result<Known> {
+    if let Some(model) = models(cx).find(|model| with_parameters && model.name == name) {
         return Ok(Known::Model(model));
     }
-    let all = all();
+    let all = all(cx);
     let Some(known) = all.iter().find(|known| known.name() == name) else {
         let names: Vec<_> = all.iter().map(|known| known.name()).collect();
         let help = match nearest(name, names.iter().copied()) {
@@ -144,7 +144,7 @@ fn find(name: &str, with_parameters: bool) -> super::Result<Known> {
         return Err(Failure::input(format!("there is no study `{name}`"), help));
     };
     if with_parameters {
-        let names: Vec<_> = models().map(|model| model.name).collect();
+        let names: Vec<_> = models(cx).map(|model| model.name).collect();
         let help = format!("leave the parameters out; these studies have parameters: {}", names.join(", "));
         return Err(Failure::input(format!("`{name}` has no parameters"), help));
     }
@@ -152,23 +152,23 @@ fn find(name: &str, with_parameters: bool) -> super::Result<Known> {
 }
 
 /// The defaults of the parameters of a result, as `--set` takes them.
-fn defaults(name: &str) -> Vec<String> {
-    let model = models().find(|model| model.name == name);
+fn defaults(cx: &Context, name: &str) -> Vec<String> {
+    let model = models(cx).find(|model| model.name == name);
     let values = model.map(|model| Values::of(model.parameters));
     let write =
         |(parameter, value): (&faultlab_scenario::study::Parameter, String)| format!("{}={value}", parameter.name);
     values.iter().flat_map(Values::written).map(write).collect()
 }
 
-fn list() -> String {
+fn list(cx: &Context) -> String {
     let mut out = String::new();
-    let all = all();
+    let all = all(cx);
     let width = all.iter().map(|known| known.name().len()).max().unwrap_or(0);
     let indent = " ".repeat(width + 2);
     for known in all {
         let (name, about) = (known.name(), wrapped(known.about(), &indent));
         let _ = writeln!(out, "{}{}  {about}", styled(BOLD, name), " ".repeat(width - name.len()));
-        let defaults = defaults(name);
+        let defaults = defaults(cx, name);
         if !defaults.is_empty() {
             let text = wrapped(&format!("--set {}", defaults.join(" ")), &indent);
             let _ = writeln!(out, "{indent}{}", styled(DIM, &text));
@@ -177,13 +177,13 @@ fn list() -> String {
     out
 }
 
-fn list_json() -> String {
+fn list_json(cx: &Context) -> String {
     let row = |known: &Known| {
         let source = match known {
             Known::Study(study) => study.source,
             Known::Model(model) => model.source,
         };
-        serde_json::json!({ "study": known.name(), "about": known.about(), "source": source, "parameters": defaults(known.name()) })
+        serde_json::json!({ "study": known.name(), "about": known.about(), "source": source, "parameters": defaults(cx, known.name()) })
     };
-    serde_json::Value::from(all().iter().map(row).collect::<Vec<_>>()).to_string() + "\n"
+    serde_json::Value::from(all(cx).iter().map(row).collect::<Vec<_>>()).to_string() + "\n"
 }

@@ -2,6 +2,7 @@
 //!
 //! Both say what did not come out as the scenario expects. The file has no times, so the same runs give the same bytes.
 
+use crate::Context;
 use crate::files;
 use crate::output::{self, Failure, Report as _};
 use crate::text;
@@ -30,10 +31,10 @@ pub(crate) enum Outcome {
 }
 
 impl Outcome {
-    pub(crate) fn of(path: &Path, result: Result<&RunReport, &Failure>) -> Self {
+    pub(crate) fn of(cx: &Context, path: &Path, result: Result<&RunReport, &Failure>) -> Self {
         match result {
             Ok(report) => {
-                let text = files::text_of(path).unwrap_or_default();
+                let text = files::text_of(cx, path).unwrap_or_default();
                 let complaint = |(about, keys, message): (String, Vec<String>, String)| {
                     let line = line_of(&text, &keys).unwrap_or(1);
                     Complaint { line, about, message }

@@ -10,7 +10,7 @@ use super::files::{self, Sibling};
 use super::layout::{FACT, fact, wrapped};
 use super::output::{self, BOLD, Failure, Report as _, styled};
 use super::text::{Run, Table};
-use super::{Exit, junit, programs, text, verify};
+use super::{Context, Exit, junit, programs, text, verify};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{Record, RecordKind};
 use faultlab_ops::{self as ops, Control};
@@ -124,8 +124,8 @@ struct Row {
     verified: Exit,
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let files = files::find(&arguments.paths)?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let files = files::find(cx, &arguments.paths)?;
     if files.len() > 1 && arguments.write_explicit.is_some() {
         let message = "--write-explicit writes one scenario, but several were given";
         return Err(Failure::input(message, "name one file"));
@@ -135,23 +135,23 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
     }
     // One file was asked for, so its variants are left out.
     let is_single = arguments.write_explicit.is_some() || arguments.tape.is_some();
-    let paths = if is_single { files } else { files::with_variants(files) };
+    let paths = if is_single { files } else { files::with_variants(cx, files) };
     if !arguments.yes && arguments.tape.is_none() {
         let is_named = |path: &Path| arguments.paths.iter().any(|named| files::file_of(named) == files::file_of(path));
-        programs::confirm(paths.iter().filter(|path| !is_named(path)))?;
+        programs::confirm(cx, paths.iter().filter(|path| !is_named(path)))?;
     }
     let several = paths.len() > 1;
-    let mut table = several.then(|| Table::of(&paths)).filter(|_| !arguments.json && !arguments.quiet);
+    let mut table = several.then(|| Table::of(cx, &paths)).filter(|_| !arguments.json && !arguments.quiet);
     if let Some(place) = &arguments.write_explicit {
         files::keep_inputs(place, &paths)?;
-        files::check_file(place)?;
+        files::check_file(cx, place)?;
     }
-    junit::begin(arguments.junit.as_deref(), &paths)?;
+    junit::begin(cx, arguments.junit.as_deref(), &paths)?;
     let mut names = OrderedSet::new();
     let mut rows = Vec::new();
     for place in 0..paths.len() {
         let is_in_table = table.is_some() && !arguments.verbose;
-        rows.push(one(&paths, place, arguments, &mut names, is_in_table)?);
+        rows.push(one(cx, &paths, place, arguments, &mut names, is_in_table)?);
         if let Some(table) = table.as_mut().filter(|_| is_in_table) {
             output::result(&table.rows(&runs(&rows)))?;
         }
@@ -164,6 +164,7 @@ pub(super) fn run(arguments: &Arguments) -> super::Result {
 
 /// Runs one scenario and prints what came of it, unless a table will.
 fn one(
+    cx: &Context,
     paths: &[PathBuf],
     place: usize,
     arguments: &Arguments,
@@ -171,16 +172,16 @@ fn one(
     is_in_table: bool,
 ) -> super::Result<Row> {
     let (path, first) = (paths[place].clone(), place == 0);
-    let outcome = simulate(&path, &files::siblings(paths, place), arguments, names);
+    let outcome = simulate(cx, &path, &files::siblings(cx, paths, place), arguments, names);
     let is_for_ci = arguments.github || arguments.junit.is_some();
-    let ci = is_for_ci.then(|| ci::Outcome::of(&path, outcome.as_ref().map(|done| &done.report)));
+    let ci = is_for_ci.then(|| ci::Outcome::of(cx, &path, outcome.as_ref().map(|done| &done.report)));
     let outcome = outcome.map_err(Failure::report);
     if let Some(ci) = ci.as_ref().filter(|_| arguments.github) {
         ci::annotate(&path, ci);
     }
     ci.into_iter().for_each(|outcome| junit::note(place, outcome));
     if let (false, Ok(done)) = (is_in_table, &outcome) {
-        print(&path, arguments, done, first)?;
+        print(cx, &path, arguments, done, first)?;
     }
     // The page of a file leads to those of its variants.
     if let (true, Ok(Done { folder: Some(folder), .. })) = (arguments.open && first, &outcome) {
@@ -188,14 +189,15 @@ fn one(
     }
     let verified = match &outcome {
         Ok(Done { report, folder: Some(folder), .. }) if arguments.verify => {
-            verify::verify(&path, report.seed, (arguments.class, arguments.order), folder)
+            verify::verify(cx, &path, report.seed, (arguments.class, arguments.order), folder)
                 .unwrap_or_else(Failure::report)
         }
         Ok(done) => done.replayed,
         Err(_) => Exit::Passed,
     };
-    let blame = outcome.as_ref().ok().and_then(|done| text::first_blame(&*done.scenario, &done.report));
-    let unpromised = outcome.as_ref().map(|done| text::unpromised(&*done.scenario, &done.report)).unwrap_or_default();
+    let blame = outcome.as_ref().ok().and_then(|done| text::first_blame(cx, &*done.scenario, &done.report));
+    let unpromised =
+        outcome.as_ref().map(|done| text::unpromised(cx, &*done.scenario, &done.report)).unwrap_or_default();
     Ok(Row { outcome: outcome.map(|done| done.report), blame, unpromised, verified })
 }
 
@@ -239,24 +241,25 @@ struct Done {
 }
 
 fn simulate(
+    cx: &Context,
     path: &Path,
     siblings: &[Sibling],
     arguments: &Arguments,
     names: &mut OrderedSet<PathBuf>,
 ) -> super::Result<Done> {
-    let loaded = files::open_plan(path, arguments.seed, arguments.class, arguments.order)?;
+    let loaded = files::open_plan(cx, path, arguments.seed, arguments.class, arguments.order)?;
     programs::prepare_plan(loaded.scenario(), arguments.seed, arguments.tape.is_some())?;
     let scenario = loaded.plan();
     explorer::check_window(arguments.window, &*scenario)?;
     match &arguments.tape {
         Some(tape) => programs::replay(&*scenario, tape)?,
-        None if arguments.verify => programs::check_repeatable(path, &*scenario, "--verify")?,
-        None => programs::check(path, &*scenario)?,
+        None if arguments.verify => programs::check_repeatable(cx, path, &*scenario, "--verify")?,
+        None => programs::check(cx, path, &*scenario)?,
     }
-    let planned = arguments.out.join(scenario.pattern()).join(files::results_of(path));
+    let planned = arguments.out.join(scenario.pattern()).join(files::results_of(cx, path));
     let folder = (!arguments.no_files).then(|| unique(planned.clone(), names));
     if let Some(folder) = &folder {
-        files::check_results(folder, |name| results::NAMES.contains(&name))?;
+        files::check_results(cx, folder, |name| results::NAMES.contains(&name))?;
     }
     let options = RunOptions { seed: arguments.seed, trace: !arguments.no_files };
     let (report, took, broken, cut) = std::thread::scope(|scope| -> super::Result<_> {
@@ -270,10 +273,10 @@ fn simulate(
         // Only now, so that the speed is that of one run.
         scenario.check_causes(&mut report);
         if let Some(place) = &arguments.write_explicit {
-            write_explicit(place, path, arguments, &*scenario, &report)?;
+            write_explicit(cx, place, path, arguments, &*scenario, &report)?;
         }
         if let Some(misfit) = scenario.story_in(&report).and_then(|story| story.misfit) {
-            warn_of_story(path, &misfit);
+            warn_of_story(cx, path, &misfit);
         }
         let broken = first_violation(&report).filter(|_| shown);
         let cut = cut(&report);
@@ -286,13 +289,13 @@ fn simulate(
                 let states = states?;
                 let states = || Some(states.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
                 Some(
-                    Ready::new(&*scenario, &options, &report, arguments.window, states)?
+                    Ready::new(cx, &*scenario, &options, &report, arguments.window, states)?
                         .beside(siblings)
                         .page_in(locale),
                 )
             };
-            let again = text::replay(path, &replay(arguments));
-            results::write(&*scenario, &report, page, folder, &again, arguments.png)
+            let again = text::replay(cx, path, &replay(arguments));
+            results::write(cx, &*scenario, &report, page, folder, &again, arguments.png)
                 .map_err(|refused| refused.or("--no-files to write nothing"))?;
             // A folder of scenarios should not keep all their traces in memory.
             report.trace = None;
@@ -304,9 +307,9 @@ fn simulate(
 }
 
 /// A story that no longer fits says nothing about the system, so it does not change the verdict.
-fn warn_of_story(path: &Path, Misfit { list, index, message, help, .. }: &Misfit) {
+fn warn_of_story(cx: &Context, path: &Path, Misfit { list, index, message, help, .. }: &Misfit) {
     let keys = ["story".to_owned(), (*list).to_owned(), index.to_string()];
-    let line = files::text_of(path).and_then(|text| ci::line_of(&text, &keys)).unwrap_or(1);
+    let line = files::text_of(cx, path).and_then(|text| ci::line_of(&text, &keys)).unwrap_or(1);
     let file = files::file_of(path);
     let step = format!("{}{}", index + 1, if *list == "cured" { " with the cure" } else { "" });
     output::note(&format!("note: {}:{line}: the story is not told, because of its step {step}", file.display()));
@@ -314,12 +317,12 @@ fn warn_of_story(path: &Path, Misfit { list, index, message, help, .. }: &Misfit
 }
 
 /// Runs the scenario at `path` for another command, and writes all that a run leaves. Returns the address of its page.
-pub(super) fn record(scenario: &dyn AnyScenario, path: &Path, folder: &Path) -> super::Result<String> {
+pub(super) fn record(cx: &Context, scenario: &dyn AnyScenario, path: &Path, folder: &Path) -> super::Result<String> {
     let options = RunOptions { seed: None, trace: true };
     let mut report = scenario.run(&options);
     scenario.check_causes(&mut report);
-    let shown = || Some(Ready::new(scenario, &options, &report, None, || None)?.page());
-    results::write(scenario, &report, shown, folder, &text::replay(path, ""), false)?;
+    let shown = || Some(Ready::new(cx, scenario, &options, &report, None, || None)?.page());
+    results::write(cx, scenario, &report, shown, folder, &text::replay_written(cx, path), false)?;
     Ok(page(folder, first_violation(&report)))
 }
 
@@ -349,6 +352,7 @@ fn replay(arguments: &Arguments) -> String {
 
 /// Writes the run as a scenario of explicit faults.
 fn write_explicit(
+    cx: &Context,
     place: &Path,
     path: &Path,
     arguments: &Arguments,
@@ -356,15 +360,15 @@ fn write_explicit(
     report: &RunReport,
 ) -> super::Result<()> {
     let remark = format!("The run of {}{}, with fixed fault times.", path.display(), replay(arguments));
-    files::write(place, &programs::portable(scenario.explicit(&report.struck), place).text(&[remark]))?;
+    files::write(cx, place, &programs::portable(scenario.explicit(&report.struck), place).text(&[remark]))?;
     output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
     Ok(())
 }
 
-fn print(path: &Path, arguments: &Arguments, done: &Done, first: bool) -> super::Result<()> {
+fn print(cx: &Context, path: &Path, arguments: &Arguments, done: &Done, first: bool) -> super::Result<()> {
     let Done { scenario, report, took, folder, broken, cut, .. } = done;
     if arguments.json {
-        return output::data(&json(path, &**scenario, report));
+        return output::data(&json(cx, path, &**scenario, report));
     }
     if arguments.quiet {
         return output::result(&text::line(path, report));
@@ -380,14 +384,14 @@ fn print(path: &Path, arguments: &Arguments, done: &Done, first: bool) -> super:
         let pointers = [
             ("Details", details.unwrap_or_default()),
             ("Trace", wrapped(cut.as_deref().unwrap_or_default(), FACT)),
-            ("Replay", text::replay(path, &options)),
+            ("Replay", text::replay(cx, path, &options)),
         ];
         let pointers: String = pointers.iter().map(|(name, text)| fact(name, text)).collect();
-        let brief = text::brief(&**scenario, report);
+        let brief = text::brief(cx, &**scenario, report);
         return output::result(&format!("{brief}{pointers}\n{}\n", text::conclusion(report)));
     }
     let gap = if first { "" } else { "\n" };
-    output::result(&format!("{gap}{}", text::full(path, &**scenario, report, &options)))?;
+    output::result(&format!("{gap}{}", text::full(cx, path, &**scenario, report, &options)))?;
     output::note(&text::speed(report, *took));
     if let Some(cut) = cut {
         output::note(&format!("The trace {cut}"));
@@ -418,7 +422,7 @@ fn unique(folder: PathBuf, names: &mut OrderedSet<PathBuf>) -> PathBuf {
     free
 }
 
-fn json(path: &Path, scenario: &dyn AnyScenario, report: &RunReport) -> String {
+fn json(cx: &Context, path: &Path, scenario: &dyn AnyScenario, report: &RunReport) -> String {
     #[derive(serde::Serialize)]
     struct Line<'a> {
         file: String,
@@ -426,6 +430,6 @@ fn json(path: &Path, scenario: &dyn AnyScenario, report: &RunReport) -> String {
         summary: text::Json<'a>,
     }
 
-    let line = Line { file: path.display().to_string(), summary: text::Json::of(scenario, report) };
+    let line = Line { file: path.display().to_string(), summary: text::Json::of(cx, scenario, report) };
     crate::json::line(&line)
 }

@@ -1,7 +1,7 @@
 //! The files that a run leaves. They belong together: what an earlier run left under these names never stays beside them.
 
 use crate::files::Batch;
-use crate::{Result, programs, sweep_report, text};
+use crate::{Context, Result, programs, sweep_report, text};
 use faultlab_history::history;
 use faultlab_render::charts;
 use faultlab_report::jsonl;
@@ -41,6 +41,7 @@ pub(super) const NAMES: [&str; 21] = [
 
 /// Writes everything that a run leaves. The page takes as long as all the rest, so it is made meanwhile.
 pub(super) fn write(
+    cx: &Context,
     scenario: &dyn AnyScenario,
     report: &RunReport,
     page: impl FnOnce() -> Option<String> + Send,
@@ -48,11 +49,11 @@ pub(super) fn write(
     replay: &str,
     png: bool,
 ) -> Result<()> {
-    let mut batch = Batch::new(folder)?;
+    let mut batch = Batch::new(cx, folder)?;
     NAMES.iter().for_each(|name| batch.without(name));
     std::thread::scope(|scope| {
         let page = scope.spawn(page);
-        write_rest(scenario, report, &mut batch, replay, png)?;
+        write_rest(cx, scenario, report, &mut batch, replay, png)?;
         programs::add_files(scenario, &mut batch)?;
         match page.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)) {
             Some(page) => batch.put(PAGE, &page),
@@ -63,6 +64,7 @@ pub(super) fn write(
 }
 
 fn write_rest(
+    cx: &Context,
     scenario: &dyn AnyScenario,
     report: &RunReport,
     batch: &mut Batch,
@@ -77,12 +79,12 @@ fn write_rest(
         programs: Vec<programs::Described>,
     }
 
-    let data = text::Json::of(scenario, report);
+    let data = text::Json::of(cx, scenario, report);
     let summary = crate::json::pretty(&Summary { data, programs: programs::describe(scenario) });
     batch.put("summary.json", &summary)?;
     if !report.failures.is_empty() {
         let cards: Vec<String> =
-            report.failures.iter().map(|failure| text::card(scenario, report, failure, replay)).collect();
+            report.failures.iter().map(|failure| text::card(cx, scenario, report, failure, replay)).collect();
         batch.put(CARDS, cards.join("\n"))?;
     }
     if let Some(history) = report.history.as_ref().filter(|history| history.events > 0) {

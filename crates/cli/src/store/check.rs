@@ -5,7 +5,7 @@ use super::track::{Scenario, Stage, Track};
 use crate::layout::fact;
 use crate::numbers::count;
 use crate::output::{self, BAD, BOLD, Failure, GOOD, styled};
-use crate::{Exit, Result, consent, files, programs, progress, run};
+use crate::{Context, Exit, Result, consent, files, programs, progress, run};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Time;
 use faultlab_ops::{Limits, Loaded, Source};
@@ -25,6 +25,7 @@ const FIRST_RANDOM_SEED: u64 = 1_000;
 const MIX: &str = "faults=30,swarm=30,storm=30,zombies=10";
 
 pub(super) struct Checker<'a> {
+    pub(super) cx: &'a Context,
     pub(super) track: &'a Track,
     pub(super) project: &'a Project,
     pub(super) words: &'a Dictionary,
@@ -36,9 +37,9 @@ pub(super) type Runs = std::result::Result<Vec<Outcome>, Exit>;
 
 impl<'a> Checker<'a> {
     /// Builds the store.
-    pub(super) fn new(track: &'a Track, project: &'a Project, words: &'a Dictionary) -> Result<Self> {
+    pub(super) fn new(cx: &'a Context, track: &'a Track, project: &'a Project, words: &'a Dictionary) -> Result<Self> {
         project.build()?;
-        Ok(Self { track, project, words, shrinks: true })
+        Ok(Self { cx, track, project, words, shrinks: true })
     }
 
     pub(super) fn check(&self, stage: &Stage, seeds: Option<u64>) -> Result {
@@ -69,11 +70,11 @@ impl<'a> Checker<'a> {
         for (scenario, seeds) in named.chain([random]) {
             match self.run_seeds(stage, scenario, seeds, &mut |_| false)? {
                 Ok(outcomes) => passed.extend(outcomes),
-                Err(exit) => return project::note(&stage.name, false).map(|()| Err(exit)),
+                Err(exit) => return project::note(self.cx, &stage.name, false).map(|()| Err(exit)),
             }
         }
         if seeds >= stage.sweep.seeds {
-            project::note(&stage.name, true)?;
+            project::note(self.cx, &stage.name, true)?;
         }
         Ok(Ok(passed))
     }
@@ -85,7 +86,7 @@ impl<'a> Checker<'a> {
             return Ok(exit);
         }
         let plan = self.load(stage, scenario, Class::Written, 0)?.plan();
-        let page = save(&*plan, &folder_of(stage), Time::ZERO)?;
+        let page = save(self.cx, &*plan, &folder_of(stage), Time::ZERO)?;
         output::result(&fact(&self.words.tr("Page"), &page))?;
         Ok(Exit::Passed)
     }
@@ -98,7 +99,7 @@ impl<'a> Checker<'a> {
         seeds: Range<u64>,
         is_enough: &mut dyn FnMut(&Outcome) -> bool,
     ) -> Result<Runs> {
-        files::check_results(&folder_of(stage), |_| true)?;
+        files::check_results(self.cx, &folder_of(stage), |_| true)?;
         let loaded = self.load(stage, scenario, Class::Written, 0)?;
         let is_random = !scenario.tolerates.is_empty();
         let mix = if is_random { MIX.parse().expect("it is a mix") } else { Mix::only(Class::Written) };
@@ -132,7 +133,7 @@ impl<'a> Checker<'a> {
         let mut source = Source::new(project::FILE, &text);
         source.class = class;
         source.seed = Some(seed);
-        let loaded = files::load_source(source, &Limits::default()).map_err(|failure| match failure {
+        let loaded = files::load_source(self.cx, source, &Limits::default()).map_err(|failure| match failure {
             Failure::Scenario(error) => refuse(error.problems().next().expect("an error has one")),
             other => other,
         })?;
@@ -150,12 +151,12 @@ pub(super) fn folder_of(stage: &Stage) -> PathBuf {
 pub(super) const SCENARIO: &str = "scenario.toml";
 
 /// Writes a plan as a scenario, with all files of its run. Returns the address of its cluster at this moment.
-pub(super) fn save(plan: &dyn AnyScenario, folder: &Path, moment: Time) -> Result<String> {
+pub(super) fn save(cx: &Context, plan: &dyn AnyScenario, folder: &Path, moment: Time) -> Result<String> {
     let place = folder.join(SCENARIO);
-    run::record(plan, &place, folder)?;
+    run::record(cx, plan, &place, folder)?;
     let struck = plan.run(&RunOptions { seed: None, trace: true }).struck;
     // The folder must exist before paths can be made relative to it.
-    files::write_at(&place, files::Place::Results, programs::portable(plan.explicit(&struck), &place).text(&[]))?;
+    files::write_at(cx, &place, files::Place::Results, programs::portable(plan.explicit(&struck), &place).text(&[]))?;
     let millis = moment.as_nanos().div_ceil(1_000_000);
     Ok(format!("{}#cluster&at={}.{:03}", folder.join("report.html").display(), millis / 1_000, millis % 1_000))
 }

@@ -45,18 +45,18 @@ impl Checker<'_> {
             stop.filter(|_| named.is_none()).map_or(&[][..], |stop| &stop.log[stop.log.len().saturating_sub(8)..]);
         out += &fact(&words.tr("Its log"), &log.join(&format!("\n{FACT}")));
         out += &fact(&words.tr("Mistake"), &styled(BAD, mistake));
-        for paragraph in track::advice(mistake, words) {
+        for paragraph in track::advice(self.cx, mistake, words) {
             out += &format!("{FACT}{}\n", wrapped(&paragraph, FACT));
         }
         out += &fact(&words.tr("Note"), &wrapped(&Vec::from_iter(report.stats.note_texts()).join("; "), FACT));
         output::result(&(out + "\n"))?;
 
         let folder = folder_of(stage);
-        let page = save(&*plan, &folder, first.map_or(Time::ZERO, |failure| failure.when))?;
+        let page = save(self.cx, &*plan, &folder, first.map_or(Time::ZERO, |failure| failure.when))?;
         let pointers = [
             (words.tr("Page"), page),
             (words.tr("Messages"), folder.join("story.txt").display().to_string()),
-            (words.tr("Replay"), text::replay(&folder.join(SCENARIO), "")),
+            (words.tr("Replay"), text::replay(self.cx, &folder.join(SCENARIO), "")),
             (words.tr("Hint"), format!("faultlab store hint {}", stage.name)),
         ];
         output::result(&pointers.map(|(name, text)| fact(&name, &text)).concat())?;

@@ -18,7 +18,7 @@ mod track;
 use super::layout::{fact, first_hints};
 use super::numbers::how_many;
 use super::output::{self, BOLD, DIM, Failure, GOOD, styled};
-use super::{Exit, catalogue};
+use super::{Context, Exit};
 use faultlab_render::text::{Dictionary, Locale};
 use project::Project;
 use std::path::PathBuf;
@@ -98,29 +98,29 @@ enum Action {
     },
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let track = Track::read()?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let track = Track::read(cx)?;
     let action = arguments.action.as_ref().unwrap_or(&Action::List);
-    let project = if matches!(action, Action::Start { .. }) { None } else { Project::here()? };
+    let project = if matches!(action, Action::Start { .. }) { None } else { Project::here(cx)? };
     let remembered = project.as_ref().map(|project| project.locale).unwrap_or_default();
     let locale = Locale::chosen_or(arguments.lang, remembered)
         .map_err(|why| Failure::input(why, "unset the variable, or pass --lang"))?;
-    let words = &if locale == Locale::Chinese { Dictionary::read(catalogue::chinese()) } else { Dictionary::default() };
+    let words = &cx.dictionary(locale);
     let passed = project.as_ref().map(|_| project::passed()).unwrap_or_default();
     let choose = |name: &Option<String>| track.choose(name.as_deref(), &passed);
     let checker = || {
         let help = "go to the folder of your store, or begin one with `faultlab store start my-store`";
         let project = project.as_ref().ok_or_else(|| Failure::input("there is no store.toml here", help))?;
-        check::Checker::new(&track, project, words)
+        check::Checker::new(cx, &track, project, words)
     };
     let text = match action {
         Action::List => list(&track, &passed, project.is_some(), words),
         Action::Start { folder, run, build } => {
-            project::start(folder, run.as_deref(), build.as_deref(), locale, words)?
+            project::start(cx, folder, run.as_deref(), build.as_deref(), locale, words)?
         }
         Action::Show { stage } => choose(stage)?.text(words),
         Action::Hint { stage, number } => hints(choose(stage)?, usize::from(*number), words),
-        Action::Solution { stage } => solution(choose(stage)?),
+        Action::Solution { stage } => solution(cx, choose(stage)?),
         Action::Check { stage, scenario, seeds, no_shrink } => {
             let stage = choose(stage)?;
             let scenario = scenario.as_deref().map(|name| stage.scenario(name)).transpose()?;
@@ -159,9 +159,9 @@ fn hints(stage: &Stage, number: usize, words: &Dictionary) -> String {
     first_hints(&hints, number, words) + &fact(&words.tr("More"), &more)
 }
 
-fn solution(stage: &Stage) -> String {
+fn solution(cx: &Context, stage: &Stage) -> String {
     let file = |name: &String| {
-        let code = track::carried(&format!("reference/{name}")).expect("a test finds each file of the reference");
+        let code = track::carried(cx, &format!("reference/{name}")).expect("a test finds each file of the reference");
         format!("{} {}\n\n{code}", styled(DIM, "//"), styled(BOLD, &format!("demos/raft/{name}")))
     };
     stage.solution.iter().map(file).collect::<Vec<_>>().join("\n")

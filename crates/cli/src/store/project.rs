@@ -3,7 +3,7 @@
 use crate::files::{self, Batch, Place};
 use crate::layout::fact;
 use crate::output::{self, Failure};
-use crate::{Result, interrupt};
+use crate::{Context, Result, interrupt};
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{Problem, ScenarioError};
 use serde::{Deserialize, Serialize};
@@ -36,11 +36,11 @@ pub(super) struct Project {
 
 impl Project {
     /// The store in the present folder. One in a folder further up is never taken, since its commands would run unseen.
-    pub(super) fn here() -> Result<Option<Self>> {
+    pub(super) fn here(cx: &Context) -> Result<Option<Self>> {
         if Path::new(FILE).symlink_metadata().is_err() {
             return Ok(None);
         }
-        let text = files::read_text(Path::new(FILE))?;
+        let text = files::read_text(cx, Path::new(FILE))?;
         let settings: Settings = toml::from_str(&text).map_err(|error| {
             let help = "the file has `run`, and may have `build` and `lang`: run = \"python3 store.py\"";
             let problem = Problem::new(error.span().unwrap_or_default(), error.message(), Some(help.to_owned()));
@@ -69,6 +69,7 @@ impl Project {
 
 /// Writes a new store. Files that exist stay as they are.
 pub(super) fn start(
+    cx: &Context,
     folder: &Path,
     run: Option<&str>,
     build: Option<&str>,
@@ -88,7 +89,7 @@ pub(super) fn start(
     let starter = if run.is_none() { &GO[..] } else { &[(".gitignore", "/out\n")] };
     let is_new = |(name, _): &&(&str, &str)| folder.join(name).symlink_metadata().is_err();
     let written: Vec<(&str, &str)> = starter.iter().filter(is_new).copied().chain([(FILE, &*settings)]).collect();
-    let mut batch = Batch::at(folder, Place::Working)?;
+    let mut batch = Batch::at(cx, folder, Place::Working)?;
     for (name, text) in &written {
         batch.put(name, text)?;
     }
@@ -112,7 +113,7 @@ pub(super) fn passed() -> Vec<String> {
 }
 
 /// Notes how the last check of a stage has ended. Other lines of the file stay.
-pub(super) fn note(stage: &str, has_passed: bool) -> Result<()> {
+pub(super) fn note(cx: &Context, stage: &str, has_passed: bool) -> Result<()> {
     let mut lines = passed();
     if lines.iter().any(|line| line == stage) == has_passed {
         return Ok(());
@@ -120,5 +121,5 @@ pub(super) fn note(stage: &str, has_passed: bool) -> Result<()> {
     lines.retain(|line| line != stage);
     lines.extend(has_passed.then(|| stage.to_owned()));
     let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
-    files::write_at(Path::new(PROGRESS), Place::Working, text)
+    files::write_at(cx, Path::new(PROGRESS), Place::Working, text)
 }

@@ -29,10 +29,10 @@ fn counted(outcome: &Outcome) -> u64 {
 pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let Checker { track, words, .. } = *checker;
     let place = Path::new(FOLDER).join(PAGE);
-    files::check_results(Path::new(FOLDER), |_| true)?;
+    files::check_results(checker.cx, Path::new(FOLDER), |_| true)?;
     // The page of an earlier version must not outlast a failure of this one.
     if place.exists() {
-        let mut batch = Batch::new(Path::new(FOLDER))?;
+        let mut batch = Batch::new(checker.cx, Path::new(FOLDER))?;
         batch.without(PAGE);
         batch.finish()?;
     }
@@ -58,12 +58,17 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
         Err(exit) => return Ok(exit),
     };
     let hardest = runs.iter().max_by_key(|outcome| counted(outcome)).expect("at least one fault was wanted");
-    save(&*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(), Path::new(FOLDER), Time::ZERO)?;
+    save(
+        checker.cx,
+        &*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(),
+        Path::new(FOLDER),
+        Time::ZERO,
+    )?;
 
     let numbers = [survived, runs.len() as u64].map(thousands);
     let headline =
         words.fill("This store has survived {1} crashes and partitions in {2} runs.", &[&numbers[0], &numbers[1]]);
-    files::write_at(&place, Place::Results, page(&headline, &stages, &runs, wanted, words))?;
+    files::write_at(checker.cx, &place, Place::Results, page(&headline, &stages, &runs, wanted, words))?;
     output::result(&format!(
         "\n{}\n{}",
         styled(GOOD, &headline),

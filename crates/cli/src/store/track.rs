@@ -5,7 +5,7 @@
 use crate::explain::plain;
 use crate::layout::wrapped;
 use crate::output::{BOLD, Failure, styled};
-use crate::{Result, catalogue};
+use crate::{Context, Result};
 use faultlab_core::engine::Span;
 use faultlab_render::text::Dictionary;
 use faultlab_scenario::help_for;
@@ -26,6 +26,8 @@ pub(super) struct Track {
 #[serde(deny_unknown_fields)]
 pub(super) struct Stage {
     pub(super) name: String,
+    #[serde(skip)]
+    page: &'static str,
     /// The stage whose rules it has, if it has none of its own.
     rules: Option<String>,
     /// Files of the reference.
@@ -52,15 +54,20 @@ pub(super) struct Scenario {
 }
 
 /// A file of the track, or of the reference.
-pub(super) fn carried(name: &str) -> Option<&'static str> {
-    let mut files = catalogue::book().iter();
+pub(super) fn carried(cx: &Context, name: &str) -> Option<&'static str> {
+    let mut files = cx.book().iter();
     files.find(|(path, _)| path.strip_prefix("store/") == Some(name)).map(|(_, text)| *text)
 }
 
 impl Track {
-    pub(super) fn read() -> Result<Self> {
+    pub(super) fn read(cx: &Context) -> Result<Self> {
         let missing = || Failure::input("this program does not have the track", "use the command `faultlab` itself");
-        Ok(toml::from_str(carried("stages.toml").ok_or_else(missing)?).expect("a test runs each stage"))
+        let mut track: Self =
+            toml::from_str(carried(cx, "stages.toml").ok_or_else(missing)?).expect("a test runs each stage");
+        for stage in &mut track.stages {
+            stage.page = carried(cx, &format!("{}.md", stage.name)).expect("a test shows each stage");
+        }
+        Ok(track)
     }
 
     pub(super) fn next(&self, passed: &[String]) -> Option<&Stage> {
@@ -83,23 +90,19 @@ impl Track {
 }
 
 impl Stage {
-    fn page(&self) -> &'static str {
-        carried(&format!("{}.md", self.name)).expect("a test shows each stage")
-    }
-
     pub(super) fn title(&self, words: &Dictionary) -> String {
-        prose(self.page().lines().next().unwrap_or_default().trim_start_matches("# "), words)
+        prose(self.page.lines().next().unwrap_or_default().trim_start_matches("# "), words)
     }
 
     pub(super) fn hints(&self) -> Vec<&'static str> {
-        section(self.page(), "## Hints").filter_map(|line| Some(item(line)?.1)).collect()
+        section(self.page, "## Hints").filter_map(|line| Some(item(line)?.1)).collect()
     }
 
     /// Its page for a terminal, without the hints.
     pub(super) fn text(&self, words: &Dictionary) -> String {
         let mut out = String::new();
         let mut is_code = false;
-        for line in self.page().lines().take_while(|line| *line != "## Hints") {
+        for line in self.page.lines().take_while(|line| *line != "## Hints") {
             if line.starts_with("```") {
                 is_code = !is_code;
                 continue;
@@ -165,9 +168,9 @@ impl Stage {
 }
 
 /// The paragraphs below the name of a mistake: what it is, and what to do.
-pub(super) fn advice(mistake: &str, words: &Dictionary) -> Vec<String> {
+pub(super) fn advice(cx: &Context, mistake: &str, words: &Dictionary) -> Vec<String> {
     let heading = format!("### `{mistake}`");
-    section(carried("mistakes.md").unwrap_or_default(), &heading).map(|line| prose(line, words)).collect()
+    section(carried(cx, "mistakes.md").unwrap_or_default(), &heading).map(|line| prose(line, words)).collect()
 }
 
 /// The lines between this heading and the next that are not empty.

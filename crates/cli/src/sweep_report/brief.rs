@@ -2,7 +2,6 @@
 
 use super::explanation::OtherCause;
 use super::{STARTS_AGAIN, Shown, head, measure, share};
-use crate::catalogue;
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
@@ -51,7 +50,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
         let _ = writeln!(out, "{} {}", styled(DOUBTFUL, "!"), wrapped(&text, "  "));
     }
     unknown(&mut out, shown);
-    if let Some(text) = never_tested_in_words(tally, &shown.subject.pattern) {
+    if let Some(text) = never_tested_in_words(shown.cx, tally, &shown.subject.pattern) {
         let _ = writeln!(out, "- {}", wrapped(&text, "  "));
     }
     recovery(&mut out, shown);
@@ -70,9 +69,9 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     }
     if let Some((_, Property { fewest_events: Some(example), is_bound, .. })) = by_weight(tally).first() {
         let plan = plan_options(example, &shown.subject.order);
-        out.push_str(&fact("Replay", &command("run", shown.file, &plan)));
+        out.push_str(&fact("Replay", &command(shown.cx, "run", shown.file, &plan)));
         if !is_bound {
-            out.push_str(&fact("Shrink", &command("shrink", shown.file, &plan)));
+            out.push_str(&fact("Shrink", &command(shown.cx, "shrink", shown.file, &plan)));
         }
     }
     let _ = writeln!(out, "\n{}{}", verdict(shown.verdict()), reason(shown));
@@ -152,10 +151,10 @@ fn written(tally: &Tally) -> u64 {
 }
 
 /// Drawn plans are not held to recovery in time, so the other numbers say less about it than they seem to.
-fn recovery(out: &mut String, Shown { tally, subject, .. }: &Shown<'_>) {
+fn recovery(out: &mut String, Shown { cx, tally, subject, .. }: &Shown<'_>) {
     let seeds = tally.verdicts().seeds;
     let written = written(tally);
-    let Some(pattern) = catalogue::named(&subject.pattern).filter(|_| written < seeds) else { return };
+    let Some(pattern) = cx.pattern(&subject.pattern).filter(|_| written < seeds) else { return };
     for claim in pattern.claims().iter().filter(|claim| claim.kind == Kind::Settles) {
         let text = format!(
             "{} is judged only on the file as written, which {} of {} ran; --mix written judges it on all",

@@ -1,5 +1,6 @@
 //! What a report says beyond the journal. It takes the scenario, whose plans are drawn again.
 
+use crate::Context;
 use crate::text;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_programs::Scenario;
@@ -63,6 +64,7 @@ impl Card {
 impl Explanation {
     /// For a sweep whose seeds begin at `from`.
     pub(crate) fn of(
+        cx: &Context,
         file: &Path,
         scenario: &dyn AnyScenario,
         (mix, orders): (Mix, Orders),
@@ -77,11 +79,11 @@ impl Explanation {
         let programs = Scenario::of(scenario);
         Self {
             note: programs.is_some_and(Scenario::ignores_tolerates).then_some(IGNORED_TOLERATES),
-            cards: cards(file, scenario, orders, tally),
+            cards: cards(cx, file, scenario, orders, tally),
             varied,
             doubts: doubts(scenario, orders, tally),
-            unpromised: text::unpromised_by_sweep(scenario, tally),
-            profile: text::profiles::in_words(scenario, |kind| tally.has_injected(kind)),
+            unpromised: text::unpromised_by_sweep(cx, scenario, tally),
+            profile: text::profiles::in_words(cx, scenario, |kind| tally.has_injected(kind)),
             has_processes: programs.is_some_and(Scenario::is_in_simulated_time),
         }
     }
@@ -107,7 +109,7 @@ impl Explanation {
     }
 }
 
-fn cards(file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> Vec<Card> {
+fn cards(cx: &Context, file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally) -> Vec<Card> {
     let mut properties: Vec<_> = tally.properties().iter().collect();
     properties.order_by_key(|(_, property)| std::cmp::Reverse(property.broken_first));
     let order = orders.to_string();
@@ -115,13 +117,13 @@ fn cards(file: &Path, scenario: &dyn AnyScenario, orders: Orders, tally: &Tally)
         let plan = scenario.draw(example.class, orders, example.seed);
         let report = plan.run(&RunOptions { trace: true, ..RunOptions::default() });
         let failure = report.failures.iter().find(|failure| failure.property == name)?;
-        let replay = text::replay(file, &text::plan_options(example, &order));
+        let replay = text::replay(cx, file, &text::plan_options(example, &order));
         let weak = plan.blamed_settings(name);
         let disk = Scenario::of(&*plan).and_then(Scenario::disk).map(String::from);
         let others = other_causes(scenario, orders, name, tally.samples(name), &weak);
         Some(Card {
             property: name.to_owned(),
-            text: text::card(&*plan, &report, failure, &replay),
+            text: text::card(cx, &*plan, &report, failure, &replay),
             weak,
             others,
             disk,

@@ -20,7 +20,7 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
     properties(&mut out, tally);
     let doubts = shown.explanation.doubts.iter().map(|(name, why)| format!("{name} is unknown: {why}"));
     let doubts = doubts.chain(shown.gap());
-    let doubts = doubts.chain(shown.unpromised()).chain(never_tested_in_words(tally, &shown.subject.pattern));
+    let doubts = doubts.chain(shown.unpromised()).chain(never_tested_in_words(shown.cx, tally, &shown.subject.pattern));
     let profile = Some(&shown.explanation.profile).filter(|text| !text.is_empty());
     let doubts = doubts.chain(profile.map(|text| format!("Profile: {text}")));
     for text in doubts.chain(shown.notes().iter().map(|note| format!("Note {note}"))) {
@@ -183,9 +183,9 @@ fn go_on(out: &mut String, shown: &Shown<'_>) {
             "{}",
             if place == 0 { format!("\n{}", styled(BOLD, "Next commands")) } else { String::new() }
         );
-        let _ = writeln!(out, "  {}", command("run", shown.file, &plan));
+        let _ = writeln!(out, "  {}", command(shown.cx, "run", shown.file, &plan));
         if !is_bound {
-            let _ = writeln!(out, "  {}", command("shrink", shown.file, &plan));
+            let _ = writeln!(out, "  {}", command(shown.cx, "shrink", shown.file, &plan));
         }
     }
 }

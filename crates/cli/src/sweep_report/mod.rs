@@ -12,6 +12,7 @@ use super::numbers::{count, short, thousands};
 use super::output::{self, BOLD, DIM, Failure, styled};
 use super::run::{CARDS, ci};
 use super::text::{self, verdict};
+use crate::Context;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
@@ -25,6 +26,7 @@ use std::path::Path;
 
 /// What is shown.
 pub(super) struct Shown<'a> {
+    pub(super) cx: &'a Context,
     /// The scenario's file.
     pub(super) file: &'a Path,
     /// The version of Faultlab that ran the seeds.
@@ -82,7 +84,7 @@ impl Shown<'_> {
             doubts: &self.explanation.doubts,
             gap: self.gap(),
             notes: self.tally.notes(),
-            untested: text::never_tested(self.tally, &self.subject.pattern),
+            untested: text::never_tested(self.cx, self.tally, &self.subject.pattern),
             unpromised: text::Unpromised::all(self.explanation.unpromised.clone()),
         }
     }
@@ -131,7 +133,7 @@ impl Shown<'_> {
     pub(super) fn as_test(&self) -> ci::Outcome {
         let broken = self.tally.properties().iter().filter_map(|(name, property)| {
             let example = property.fewest_events.as_ref()?;
-            let replay = text::replay(self.file, &text::plan_options(example, &self.subject.order));
+            let replay = text::replay(self.cx, self.file, &text::plan_options(example, &self.subject.order));
             Some((name.clone(), format!("{} (in {}; replay: {replay})", example.seen, count(property.broken, "seed"))))
         });
         let complaints: Vec<_> = match self.verdict() {
@@ -185,8 +187,8 @@ const NAMES: [&str; 6] =
     ["summary.json", CARDS, "charts/rates.svg", "charts/rates.png", "charts/spreads.svg", "charts/spreads.png"];
 
 /// Removes what an earlier sweep left in the folder.
-pub(super) fn forget(folder: &Path) -> super::Result<()> {
-    let mut batch = Batch::new(folder)?;
+pub(super) fn forget(cx: &Context, folder: &Path) -> super::Result<()> {
+    let mut batch = Batch::new(cx, folder)?;
     NAMES.iter().for_each(|name| batch.without(name));
     batch.finish()
 }

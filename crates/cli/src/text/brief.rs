@@ -5,6 +5,7 @@ use super::{
     by_remark, first_blame, found, head, mark, percent, profiles, purpose, quantile, rank, reason, remark, services,
     throughput, unpromised, unpromised_line, uptime, verdict,
 };
+use crate::Context;
 use crate::layout::{FACT, fact, wrapped};
 use crate::numbers::{count, thousands};
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
@@ -16,9 +17,9 @@ use faultlab_scenario::{AnyScenario, PropertyReport, Purpose, RunReport, Status}
 use std::fmt::Write as _;
 
 /// All that comes before the commands and the verdict.
-pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
-    let mut out = head(report, "") + "\n";
-    properties(&mut out, scenario, report);
+pub(crate) fn brief(cx: &Context, scenario: &dyn AnyScenario, report: &RunReport) -> String {
+    let mut out = head(cx, report, "") + "\n";
+    properties(cx, &mut out, scenario, report);
     expectations(&mut out, report);
     out.push('\n');
     if let Some(graph) = report.graph() {
@@ -33,7 +34,7 @@ pub(crate) fn brief(scenario: &dyn AnyScenario, report: &RunReport) -> String {
     ];
     out.extend(facts.iter().map(|(name, text)| fact(name, text)));
     out.extend(report.stats.remarks().iter().map(|remark| fact(remark.about, &wrapped(&remark.text, FACT))));
-    let profile = profiles::in_words(scenario, |kind| report.troubles.contains_key(kind));
+    let profile = profiles::in_words(cx, scenario, |kind| report.troubles.contains_key(kind));
     out + &fact("Faults", &indented(faults(report))) + &fact("Profile", &indented(profile))
 }
 
@@ -43,20 +44,20 @@ pub(crate) fn conclusion(report: &RunReport) -> String {
 }
 
 /// What broke, then what is unknown, each with its first example; then the guarantees that hold. Other properties that hold are no news.
-fn properties(out: &mut String, scenario: &dyn AnyScenario, report: &RunReport) {
+fn properties(cx: &Context, out: &mut String, scenario: &dyn AnyScenario, report: &RunReport) {
     let to_break = |property: &&PropertyReport| report.violates.iter().any(|name| name == property.judged.claim.name);
     let with = |status| report.properties.iter().filter(move |property| property.status == status);
     group(out, report, with(Status::Unmet).collect(), &styled(BAD, "✗"));
-    if let Some(blame) = first_blame(scenario, report) {
+    if let Some(blame) = first_blame(cx, scenario, report) {
         let _ = writeln!(out, "{} {}", styled(BAD, "!"), wrapped(&blame, "  "));
     }
     group(out, report, with(Status::Met).filter(to_break).collect(), &styled(DIM, "✗"));
     group(out, report, with(Status::Unknown).collect(), &styled(DOUBTFUL, "?"));
     let held =
-        with(Status::Met).filter(|property| !to_break(property) && purpose(report, property) == Purpose::Guarantee);
+        with(Status::Met).filter(|property| !to_break(property) && purpose(cx, report, property) == Purpose::Guarantee);
     let (mut held, untested): (Vec<&str>, Vec<&str>) =
         held.map(|property| property.judged.claim.name).partition(|name| report.why_untested(name).is_none());
-    let unpromised = unpromised(scenario, report);
+    let unpromised = unpromised(cx, scenario, report);
     held.retain(|name| unpromised.iter().all(|(other, _)| other != name));
     // Beside a violation, the names would only distract.
     let has_names = with(Status::Unmet).next().is_none() && report.violates.is_empty();

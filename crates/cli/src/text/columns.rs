@@ -1,7 +1,7 @@
 //! The numbers in a table of runs: what became of operations, and what the pattern is about.
 
 use super::{percent, quantile};
-use crate::catalogue;
+use crate::Context;
 use crate::numbers::{short, thousands};
 use faultlab_core::engine::Share;
 use faultlab_scenario::{Headline, Limit, Reading, RunReport};
@@ -33,7 +33,7 @@ impl Column {
 }
 
 /// The columns that compare these runs.
-pub(crate) fn columns(reports: &[&RunReport]) -> Vec<Column> {
+pub(crate) fn columns(cx: &Context, reports: &[&RunReport]) -> Vec<Column> {
     let column = |head, cell: &dyn Fn(&RunReport) -> String| Column {
         head,
         cells: reports.iter().map(|report| cell(report)).collect(),
@@ -43,7 +43,7 @@ pub(crate) fn columns(reports: &[&RunReport]) -> Vec<Column> {
         0 => NONE.into(),
         _ => quantile(report, per_mille),
     };
-    let headlines = headlines(reports);
+    let headlines = headlines(cx, reports);
     let mut columns = Vec::new();
     if headlines.is_empty() || reports.iter().any(|report| report.stats.invoked > 0) {
         columns.push(column("success", &|report| share(report.stats.success_rate())));
@@ -84,12 +84,12 @@ pub(super) fn fit(columns: &mut Vec<Column>, room: usize) {
 
 /// The pattern's headlines in which the runs differ much. If there is none, the counters that the file bounds serve, or else headlines
 /// that differ little. Runs that differ in nothing show the first headline that is not simply zero.
-fn headlines(reports: &[&RunReport]) -> Vec<Headline> {
+fn headlines(cx: &Context, reports: &[&RunReport]) -> Vec<Headline> {
     let [first, _, ..] = reports else { return Vec::new() };
     if reports.iter().any(|report| report.pattern != first.pattern) {
         return Vec::new();
     }
-    let own = catalogue::named(first.pattern).map_or(&[][..], |pattern| pattern.headlines());
+    let own = cx.pattern(first.pattern).map_or(&[][..], |pattern| pattern.headlines());
     let is_bounded =
         |name: &str| reports.iter().flat_map(|report| &report.expectations).any(|bound| bound.name == name);
     let is_new = |name: &str| own.iter().all(|headline| headline.counter_name() != Some(name));

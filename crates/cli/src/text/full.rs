@@ -4,6 +4,7 @@ use super::{
     card, found, head, mark, percent, purpose, quantile, reason, remark, replay, services, throughput, unpromised,
     unpromised_line, uptime, verdict,
 };
+use crate::Context;
 use crate::layout::{self, wrapped};
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BOLD, DIM, styled};
@@ -16,17 +17,17 @@ use std::path::Path;
 use std::time::Duration;
 
 /// The whole summary; `options` are those that replay the run.
-pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, options: &str) -> String {
-    let mut out = head(report, &format!(" · {}", count(report.stats.events, "event"))) + "\n";
+pub(crate) fn full(cx: &Context, path: &Path, scenario: &dyn AnyScenario, report: &RunReport, options: &str) -> String {
+    let mut out = head(cx, report, &format!(" · {}", count(report.stats.events, "event"))) + "\n";
     let _ = writeln!(out, "{}{}\n", verdict(report.verdict), reason(report));
-    properties(&mut out, report, "Guarantees", Purpose::Guarantee);
-    match unpromised_line(unpromised(scenario, report)) {
+    properties(cx, &mut out, report, "Guarantees", Purpose::Guarantee);
+    match unpromised_line(unpromised(cx, scenario, report)) {
         line if line.is_empty() => {}
         line => out += &(line + "\n"),
     }
-    properties(&mut out, report, "Coverage", Purpose::Coverage);
-    properties(&mut out, report, "Self-checks", Purpose::SelfCheck);
-    failure(&mut out, scenario, report, &replay(path, options));
+    properties(cx, &mut out, report, "Coverage", Purpose::Coverage);
+    properties(cx, &mut out, report, "Self-checks", Purpose::SelfCheck);
+    failure(cx, &mut out, scenario, report, &replay(cx, path, options));
     expectations(&mut out, report);
     operations(&mut out, report);
     if let Some(graph) = report.graph() {
@@ -41,19 +42,19 @@ pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, 
     for remark in report.stats.remarks() {
         let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, remark.about), wrapped(&remark.text, "  "));
     }
-    match super::profiles::in_words(scenario, |kind| report.troubles.contains_key(kind)) {
+    match super::profiles::in_words(cx, scenario, |kind| report.troubles.contains_key(kind)) {
         text if text.is_empty() => {}
         text => out += &format!("{}\n  {}\n\n", styled(BOLD, "Profile"), wrapped(&text, "  ")),
     }
     let _ = writeln!(out, "{} {}", styled(BOLD, "Digest"), report.digest);
-    let _ = writeln!(out, "{} {}", styled(BOLD, "Replay"), replay(path, options));
+    let _ = writeln!(out, "{} {}", styled(BOLD, "Replay"), replay(cx, path, options));
     out
 }
 
 /// How the first property broke; how the others did stands in the files.
-fn failure(out: &mut String, scenario: &dyn AnyScenario, report: &RunReport, replay: &str) {
+fn failure(cx: &Context, out: &mut String, scenario: &dyn AnyScenario, report: &RunReport, replay: &str) {
     let Some((first, rest)) = report.failures.split_first() else { return };
-    let text = card(scenario, report, first, replay);
+    let text = card(cx, scenario, report, first, replay);
     let (head, body) = text.split_once('\n').unwrap_or((&text, ""));
     let _ = write!(out, "{}\n{body}", styled(BOLD, head));
     if !rest.is_empty() {
@@ -65,9 +66,9 @@ fn failure(out: &mut String, scenario: &dyn AnyScenario, report: &RunReport, rep
 }
 
 /// The properties that have this purpose, under a heading.
-fn properties(out: &mut String, report: &RunReport, heading: &str, wanted: Purpose) {
+fn properties(cx: &Context, out: &mut String, report: &RunReport, heading: &str, wanted: Purpose) {
     let properties: Vec<&PropertyReport> =
-        report.properties.iter().filter(|property| purpose(report, property) == wanted).collect();
+        report.properties.iter().filter(|property| purpose(cx, report, property) == wanted).collect();
     let Some(width) = properties.iter().map(|property| property.judged.claim.name.len()).max() else { return };
     let _ = writeln!(out, "{}", styled(BOLD, heading));
     for property in properties {

@@ -1,6 +1,7 @@
 //! A run for scripts: what `--json` prints, and `summary.json`.
 
 use super::{Data, summary, unpromised};
+use crate::Context;
 use faultlab_check::PropertyStatus;
 use faultlab_scenario::{AnyScenario, RunReport, WeakSetting};
 use serde::Serialize;
@@ -41,15 +42,15 @@ impl Unpromised {
 }
 
 impl<'a> Json<'a> {
-    pub(crate) fn of(scenario: &dyn AnyScenario, report: &'a RunReport) -> Self {
+    pub(crate) fn of(cx: &Context, scenario: &dyn AnyScenario, report: &'a RunReport) -> Self {
         let judged = report.properties.iter().map(|property| &property.judged);
         let violated =
             judged.filter(|it| matches!(it.standing, PropertyStatus::Broken(_) | PropertyStatus::NeverHappened));
         let causes = |name| scenario.blamed_settings(name).into_iter().map(move |weak| Cause::new(name, weak));
         Self {
-            data: summary(report),
+            data: summary(cx, report),
             weak_settings: violated.flat_map(|judged| causes(judged.claim.name)).collect(),
-            unpromised: Unpromised::all(unpromised(scenario, report)),
+            unpromised: Unpromised::all(unpromised(cx, scenario, report)),
         }
     }
 }

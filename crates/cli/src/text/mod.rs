@@ -20,11 +20,10 @@ pub(super) use full::{full, speed};
 pub(super) use json::{Cause, Json, Unpromised};
 pub(super) use table::{Run, Table, line};
 
-use super::catalogue::{self, program};
-use super::files;
 use super::layout::{one_line, wrapped};
 use super::numbers::{count, first_of, moment, short, thousands};
 use super::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
+use crate::Context;
 use faultlab_check::{Doubt, Judged, Kind, LINEARIZABLE, NO_PANIC, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span, Time};
@@ -37,15 +36,19 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// A command for a file, as a shell takes it.
-pub(super) fn command(verb: &str, path: &Path, options: &str) -> String {
-    let changes = files::changes::of(files::file_of(path));
-    let changes: String = changes.iter().map(|change| format!(" --set {}", quoted(change))).collect();
-    format!("{} {verb} {}{changes}{options}", program(), quoted(&path.display().to_string()))
+pub(super) fn command(cx: &Context, verb: &str, path: &Path, options: &str) -> String {
+    let changes: String = cx.changes.iter().map(|change| format!(" --set {}", quoted(change))).collect();
+    format!("{} {verb} {}{changes}{options}", cx.program, quoted(&path.display().to_string()))
 }
 
 /// The command that gives the same run again.
-pub(super) fn replay(path: &Path, options: &str) -> String {
-    command("run", path, options)
+pub(super) fn replay(cx: &Context, path: &Path, options: &str) -> String {
+    command(cx, "run", path, options)
+}
+
+/// The same for a scenario that the command has written, which has the changes of `--set` in its text.
+pub(super) fn replay_written(cx: &Context, path: &Path) -> String {
+    replay(&cx.with_changes(Vec::new()), path, "")
 }
 
 /// The options that lead to a seed's plan again.
@@ -200,23 +203,23 @@ fn percent(share: Share) -> String {
     Share::from_ppm(share.as_ppm() / step * step).to_string()
 }
 
-fn self_checks(report: &RunReport) -> &'static [&'static str] {
-    catalogue::named(report.pattern).map_or(&[], |pattern| pattern.self_checks())
+fn self_checks(cx: &Context, report: &RunReport) -> &'static [&'static str] {
+    cx.pattern(report.pattern).map_or(&[], |pattern| pattern.self_checks())
 }
 
 /// What a property of this run is for.
-fn purpose(report: &RunReport, property: &PropertyReport) -> Purpose {
-    Purpose::of(&property.judged.claim, self_checks(report))
+fn purpose(cx: &Context, report: &RunReport, property: &PropertyReport) -> Purpose {
+    Purpose::of(&property.judged.claim, self_checks(cx, report))
 }
 
 /// The guarantees that hold although a setting gives them up, each with that setting. Recovery is left out: nothing promises it.
-pub(super) fn unpromised(scenario: &dyn AnyScenario, report: &RunReport) -> Vec<(&'static str, String)> {
+pub(super) fn unpromised(cx: &Context, scenario: &dyn AnyScenario, report: &RunReport) -> Vec<(&'static str, String)> {
     let holds = |property: &&PropertyReport| {
         let Judged { claim, standing } = &property.judged;
         property.status == Status::Met
             && *standing == PropertyStatus::Held
             && claim.kind != Kind::Settles
-            && purpose(report, property) == Purpose::Guarantee
+            && purpose(cx, report, property) == Purpose::Guarantee
             && report.why_untested(claim.name).is_none()
     };
     let names = report.properties.iter().filter(holds).map(|property| property.judged.claim.name);
@@ -224,8 +227,12 @@ pub(super) fn unpromised(scenario: &dyn AnyScenario, report: &RunReport) -> Vec<
 }
 
 /// The same for the file of a sweep: the guarantees that some seed has tested, and none has violated.
-pub(super) fn unpromised_by_sweep(scenario: &dyn AnyScenario, tally: &Tally) -> Vec<(&'static str, String)> {
-    let Some(pattern) = catalogue::named(scenario.pattern()) else { return Vec::new() };
+pub(super) fn unpromised_by_sweep(
+    cx: &Context,
+    scenario: &dyn AnyScenario,
+    tally: &Tally,
+) -> Vec<(&'static str, String)> {
+    let Some(pattern) = cx.pattern(scenario.pattern()) else { return Vec::new() };
     let weak = scenario.weak_settings();
     let claims = pattern.claims();
     let mut names: BTreeSet<&str> = weak.iter().flat_map(|weak| weak.gives_up.iter().copied()).collect();
@@ -270,14 +277,14 @@ fn unpromised_line(unpromised: Vec<(&str, String)>) -> String {
 }
 
 /// The guarantees that no seed of a sweep has tested.
-pub(super) fn never_tested<'t>(tally: &'t Tally, pattern: &str) -> Vec<&'t str> {
-    let self_checks = catalogue::named(pattern).map_or(&[][..], |pattern| pattern.self_checks());
+pub(super) fn never_tested<'t>(cx: &Context, tally: &'t Tally, pattern: &str) -> Vec<&'t str> {
+    let self_checks = cx.pattern(pattern).map_or(&[][..], |pattern| pattern.self_checks());
     tally.never_tested().filter(|name| !self_checks.contains(name)).collect()
 }
 
 /// The same as a sentence, if there is any.
-pub(super) fn never_tested_in_words(tally: &Tally, pattern: &str) -> Option<String> {
-    let names = never_tested(tally, pattern);
+pub(super) fn never_tested_in_words(cx: &Context, tally: &Tally, pattern: &str) -> Option<String> {
+    let names = never_tested(cx, tally, pattern);
     (!names.is_empty()).then(|| format!("not tested by any seed: {}; `faultlab run` says why", names.join(", ")))
 }
 
@@ -290,14 +297,14 @@ pub(super) fn never_happened(tally: &Tally, seeds: u64) -> Vec<&str> {
 }
 
 /// The run as data, with what each property is for.
-pub(super) fn summary(report: &RunReport) -> Data<'_> {
-    Data::of(report, self_checks(report))
+pub(super) fn summary<'r>(cx: &Context, report: &'r RunReport) -> Data<'r> {
+    Data::of(report, self_checks(cx, report))
 }
 
 /// The [`blame`] for the first self-check that broke against what the scenario expects.
-pub(super) fn first_blame(scenario: &dyn AnyScenario, report: &RunReport) -> Option<String> {
+pub(super) fn first_blame(cx: &Context, scenario: &dyn AnyScenario, report: &RunReport) -> Option<String> {
     let mut unmet = report.properties.iter().filter(|property| property.status == Status::Unmet);
-    unmet.find_map(|property| blame(scenario, report, property.judged.claim.name))
+    unmet.find_map(|property| blame(cx, scenario, report, property.judged.claim.name))
 }
 
 fn mark(status: Status) -> String {
@@ -366,10 +373,10 @@ fn found(report: &RunReport, expectation: &Expectation) -> String {
 }
 
 /// The scenario's title, and below it what was run, followed by `more`.
-fn head(report: &RunReport, more: &str) -> String {
+fn head(cx: &Context, report: &RunReport, more: &str) -> String {
     let mut facts = format!("{} · seed {} · {} simulated{more}", report.pattern, report.seed, moment(report.ended));
-    if !files::changes::all().is_empty() {
-        facts += &format!(" · with {}", files::changes::all().join(", "));
+    if !cx.changes.is_empty() {
+        facts += &format!(" · with {}", cx.changes.join(", "));
     }
     let lines = |text: &str| wrapped(&one_line(text), "");
     format!("{}\n{}\n", styled(BOLD, &lines(&report.title)), styled(DIM, &lines(&facts)))

@@ -1,13 +1,13 @@
 //! Reminds the reader of a run that a profile is a model of its product.
 
-use crate::catalogue;
+use crate::Context;
 use faultlab_scenario::{AnyScenario, ProfileInfo};
 use std::collections::BTreeSet;
 use toml::Value;
 
 /// A sentence about the products whose profiles the scenario names, and the known differences that its faults have met.
-pub(crate) fn in_words(scenario: &dyn AnyScenario, has_occurred: impl Fn(&str) -> bool) -> String {
-    let known = catalogue::named(scenario.pattern()).map(|pattern| pattern.profiles()).unwrap_or_default();
+pub(crate) fn in_words(cx: &Context, scenario: &dyn AnyScenario, has_occurred: impl Fn(&str) -> bool) -> String {
+    let known = cx.pattern(scenario.pattern()).map(|pattern| pattern.profiles()).unwrap_or_default();
     if known.is_empty() {
         return String::new();
     }

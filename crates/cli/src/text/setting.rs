@@ -1,6 +1,7 @@
 //! What a file says, for a reader who has not opened it: its story, its faults, and what each variant changes.
 
 use super::head;
+use crate::Context;
 use crate::layout::{FACT, fact, wrapped};
 use faultlab_scenario::RunReport;
 use toml::{Table, Value};
@@ -12,8 +13,8 @@ const MOST_FAULTS: usize = 4;
 const TIMES: [&str; 5] = ["at", "upon", "for", "every", "until"];
 
 /// What stands above the table of a file's variants; `report` is that of the file as it is written.
-pub(super) fn introduction(file: &Table, report: &RunReport) -> String {
-    let mut out = head(report, "") + "\n";
+pub(super) fn introduction(cx: &Context, file: &Table, report: &RunReport) -> String {
+    let mut out = head(cx, report, "") + "\n";
     // The lines of the text were broken for the file.
     let about = file.get("about").and_then(Value::as_str).unwrap_or_default();
     let about = about.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -2,6 +2,7 @@
 
 use super::columns::{Column, columns, fit};
 use super::{causes, setting, unpromised_in_words, verdict};
+use crate::Context;
 use crate::files;
 use crate::layout::{self, Columns, one_line, wrapped};
 use crate::numbers::{count, first_of};
@@ -50,6 +51,7 @@ pub(crate) struct Run<'a> {
 
 /// A table of runs, which can be printed in parts while they run.
 pub(crate) struct Table<'a> {
+    cx: &'a Context,
     paths: &'a [PathBuf],
     names: Vec<String>,
     /// The width of the column of names.
@@ -63,7 +65,7 @@ pub(crate) struct Table<'a> {
 
 impl<'a> Table<'a> {
     /// A table for the runs of these scenarios.
-    pub(crate) fn of(paths: &'a [PathBuf]) -> Self {
+    pub(crate) fn of(cx: &'a Context, paths: &'a [PathBuf]) -> Self {
         let is_variant = |place: usize| place > 0 && is_variant_of(&paths[place], &paths[place - 1]);
         let is_one_file = files::name_of(&paths[0]).is_none() && (1..paths.len()).all(is_variant);
         let name = |(place, path): (usize, &PathBuf)| match files::name_of(path) {
@@ -74,8 +76,8 @@ impl<'a> Table<'a> {
         let names: Vec<String> = paths.iter().enumerate().map(name).collect();
         let lengths = names.iter().map(|name| layout::columns(name)).filter(|length| *length <= LONGEST_NAME);
         let width = lengths.fold("Scenario".len(), usize::max);
-        let file = is_one_file.then(|| files::table_of(&paths[0]));
-        Self { paths, names, width, file, printed: 0, head: String::new() }
+        let file = is_one_file.then(|| files::table_of(cx, &paths[0]));
+        Self { cx, paths, names, width, file, printed: 0, head: String::new() }
     }
 
     /// The rows that can be printed now that these runs, from the first on, have ended.
@@ -95,10 +97,10 @@ impl<'a> Table<'a> {
     /// Runs that are compared with each other, under a head unless the one above fits them.
     fn part(&mut self, runs: &[Run<'_>]) -> String {
         let reports: Vec<&RunReport> = runs.iter().filter_map(|run| run.report).collect();
-        let mut columns = columns(&reports);
+        let mut columns = columns(self.cx, &reports);
         fit(&mut columns, layout::width().saturating_sub(INDENT.len() + self.width));
         let mut out = match (&self.file, runs[0].report) {
-            (Some(file), Some(report)) => setting::introduction(file, report),
+            (Some(file), Some(report)) => setting::introduction(self.cx, file, report),
             _ => String::new(),
         };
         let kind = if self.file.is_some() { "Variant" } else { "Scenario" };

@@ -67,8 +67,7 @@ fn import(files: &[File]) -> Result {
     let beside = |_: &str, path: &str| {
         files.iter().find(|file| file.name == path.trim_start_matches("./")).map(|file| Ok(file.text.clone()))
     };
-    let mut options = ops::import::Options::default();
-    options.beside = Some(&beside);
+    let options = ops::import::Options { beside: Some(&beside), ..Default::default() };
     let described = described.map(|file| Ok(ops::import::File::new(&file.name, &file.text)));
     let imported = ops::import(described, &options, &mut Control::default())?.imported;
     let guesses: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
@@ -82,9 +81,7 @@ fn import(files: &[File]) -> Result {
 }
 
 fn judge(File { name, text }: File, model: Option<String>, with_page: bool) -> Result {
-    let mut options = judge::Options::default();
-    options.model = model;
-    options.keeps_history = with_page;
+    let options = judge::Options { model, keeps_history: with_page, ..Default::default() };
     let Ruling { assessment, request, .. } =
         judge::judge(judge::Input::new(&name, text), &options, &mut Control::default())?;
     Ok(json!({

@@ -7,7 +7,7 @@ use crate::mcp::answer::Answer;
 use crate::mcp::input::typed;
 use crate::mcp::source;
 use crate::output::Failure;
-use crate::{Result, catalogue, files};
+use crate::{Result, files};
 use faultlab_history::judgement::Consistency;
 use faultlab_ops::import::{File, verify};
 use faultlab_ops::judge::{Input, Options};
@@ -23,20 +23,21 @@ pub(super) fn import(call: &Call) -> Result<Answer> {
     if paths.is_empty() && text.is_none() {
         return Err(Failure::input("there is nothing to import", "give `files` or `text`"));
     }
-    let sources = Sources::find(&paths.iter().map(PathBuf::from).collect::<Vec<_>>(), Render::Never)?;
+    let sources = Sources::find(call.cx(), &paths.iter().map(PathBuf::from).collect::<Vec<_>>(), Render::Never)?;
     let files = sources.read().chain(text.map(|text| Ok(File::new(SYSTEM, text))));
     let import = faultlab_ops::import(files, &import::options(), &mut call.control())?;
     let imported = &import.imported;
-    let verification = (!call.input.flag("no_check")).then(|| verify(catalogue::all(), imported, &mut call.control()));
+    let verification =
+        (!call.input.flag("no_check")).then(|| verify(&call.cx().patterns, imported, &mut call.control()));
     let checks = verification.transpose()?.map(|verification| report::checks(imported, &verification));
     let report = report::summary(imported) + &report::notes(&import) + &sources.report() + &checks.unwrap_or_default();
-    let loaded = source::load(source::in_memory("imported", &imported.scenario)?)?;
+    let loaded = source::load(call.cx(), source::in_memory(call, "imported", &imported.scenario)?)?;
     paths.extend(text.map(|_| SYSTEM.to_owned()));
     let options = typed(&call.input.options(&["no_check"]));
-    let command = format!("{} import{}{options} --out={}", catalogue::program(), typed(&paths), loaded.source().name);
+    let command = format!("{} import{}{options} --out={}", call.cx().program, typed(&paths), loaded.source().name);
     let answer = Answer::new(&format!("{report}\n```toml\n{}```", imported.scenario)).with("Command", &command);
     // At the load of a real system a whole run could take all the time of the call, so there is no digest.
-    Ok(source::attest(&loaded, answer, &call.site, None))
+    Ok(source::attest(call, &loaded, answer, None))
 }
 
 pub(super) fn judge(call: &Call) -> Result<Answer> {
@@ -59,7 +60,7 @@ pub(super) fn judge(call: &Call) -> Result<Answer> {
     let ruling = faultlab_ops::judge(input, &options, &mut call.control()).map_err(inputs::with_advice)?;
     let answer = Answer::new(&print::summary(Path::new(&path), &ruling.assessment));
     let options = call.input.options(&["model", "consistency", "isolation", "initial"]);
-    Ok(answer.with("Command", &format!("{} judge{}{}", catalogue::program(), typed(&[path]), typed(&options))))
+    Ok(answer.with("Command", &format!("{} judge{}{}", call.cx().program, typed(&[path]), typed(&options))))
 }
 
 /// Paths within the folder, as a command takes them. There `-` would be standard input, and `-x` an option.

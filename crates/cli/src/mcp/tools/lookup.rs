@@ -1,13 +1,13 @@
 //! `search`, `explain` and `diagnose`: what the program knows without a run.
 
 use super::Call;
-use crate::explain::search::{self, Kind};
+use crate::explain::search::Kind;
 use crate::files::{self, carried};
 use crate::layout::fact;
 use crate::mcp::answer::Answer;
 use crate::mcp::input::typed;
 use crate::mcp::source::{self, link_to};
-use crate::{Result, catalogue, explain, text};
+use crate::{Result, explain, text};
 use faultlab_core::engine::ordered::Sorting;
 use std::fmt::Write as _;
 use std::path::Path;
@@ -21,7 +21,7 @@ const SECTIONS: [(Kind, &str, usize); 4] = [
 ];
 
 pub(super) fn search(call: &Call) -> Result<Answer> {
-    let mut found = search::search(call.input.text("query").unwrap_or_default());
+    let mut found = call.cx().index().search(call.input.text("query").unwrap_or_default());
     if found.is_empty() {
         return Ok(Answer::new(
             "Nothing was found. Try other words, or `explain` without a name, which lists all topics.",
@@ -41,9 +41,9 @@ pub(super) fn search(call: &Call) -> Result<Answer> {
             let _ = writeln!(out, "- {}: {}{shown}", one.name, one.about);
         }
     }
-    let command = page.map(|page| format!("{} explain {}", catalogue::program(), page.name));
-    let link = page.and_then(|page| page.scenarios.first()).map(|name| link_to(&call.site, name));
-    let address = page.map(|page| format!("{}catalogue/{}/", call.site, page.name));
+    let command = page.map(|page| format!("{} explain {}", call.cx().program, page.name));
+    let link = page.and_then(|page| page.scenarios.first()).map(|name| link_to(&call.shared.site, name));
+    let address = page.map(|page| format!("{}catalogue/{}/", call.shared.site, page.name));
     Ok(Answer::new(&out)
         .with("Command", &command.unwrap_or_default())
         .with("Book", &address.unwrap_or_default())
@@ -54,26 +54,26 @@ pub(super) fn explain(call: &Call) -> Result<Answer> {
     let name = call.input.text("name").unwrap_or_default();
     let page = call.input.number("page").unwrap_or(1);
     let file = files::file_of(Path::new(name));
-    if carried::text(file).is_some() || file.extension().is_some_and(|extension| extension == "toml") {
+    if carried::text(call.cx(), file).is_some() || file.extension().is_some_and(|extension| extension == "toml") {
         return show(call, name, page);
     }
     let names = Vec::from_iter(call.input.text("name").map(str::to_owned));
     let options = call.input.options(&["full"]);
-    let text = explain::text(&explain::Arguments::about(name, call.input.flag("full")));
+    let text = explain::text(call.cx(), &explain::Arguments::about(name, call.input.flag("full")));
     let text = text.map_err(|unknown| unknown.or("use `search`"))?;
-    let command = format!("{} explain{}{}", catalogue::program(), typed(&names), typed(&options));
+    let command = format!("{} explain{}{}", call.cx().program, typed(&names), typed(&options));
     Ok(Answer::page(&text, page)?.with("Command", &command))
 }
 
 /// The text of a scenario. Other files of the folder are none of the assistant's business, so it must be a valid one.
 fn show(call: &Call, name: &str, page: u64) -> Result<Answer> {
-    let loaded = source::load(source::named(name)?)?;
+    let loaded = source::load(call.cx(), source::named(call, name)?)?;
     let text: String =
         loaded.source().text.split_inclusive('\n').skip_while(|line| line.starts_with("#:schema")).collect();
-    let answer = Answer::page(&text, page)?.with("Command", &source::command(&loaded, "run", &[]));
+    let answer = Answer::page(&text, page)?.with("Command", &source::command(call.cx(), &loaded, "run", &[]));
     // The link of a long text would leave no room for its page.
-    Ok(if carried::text(Path::new(&loaded.source().name)).is_some() {
-        source::attest(&loaded, answer, &call.site, None)
+    Ok(if carried::text(call.cx(), Path::new(&loaded.source().name)).is_some() {
+        source::attest(call, &loaded, answer, None)
     } else {
         answer
     })
@@ -83,26 +83,26 @@ pub(super) fn diagnose(call: &Call) -> Result<Answer> {
     const OTHER_CAUSES: &str =
         "These are the causes that Faultlab can show. There are others, so name one only if its check holds.";
     let said = call.input.text("symptom").unwrap_or_default();
-    let best = search::symptoms().find(|one| one.name == said).or_else(|| search::symptom(said));
+    let best = call.cx().index().symptoms().find(|one| one.name == said).or_else(|| call.cx().index().symptom(said));
     let mut out = match best {
         Some(best) => format!("The symptom with the closest words is {}: {}\n{OTHER_CAUSES}\n", best.name, best.about),
         None => "No known symptom matches this description, so no cause is named.\n".to_owned(),
     };
-    for [cause, check, cure, page, scenario] in best.iter().flat_map(|best| search::causes(&best.name)) {
+    for [cause, check, cure, page, scenario] in best.iter().flat_map(|best| call.cx().index().causes(&best.name)) {
         out.push('\n');
         out += &fact("Cause", &cause);
         out += &fact("Check", &check);
         out += &fact("Cure", &format!("{cure} (explain {page})"));
-        out += &fact("See it", &text::replay(Path::new(&scenario), ""));
-        out += &fact("Playground", &link_to(&call.site, &scenario));
+        out += &fact("See it", &text::replay(call.cx(), Path::new(&scenario), ""));
+        out += &fact("Playground", &link_to(&call.shared.site, &scenario));
     }
     // An assistant understands a description better than a count of words does, so it gets the choice.
     if best.is_none_or(|best| best.name != said) {
         out += "\nIf one of these fits better, call again with its name:\n";
-        for symptom in search::symptoms() {
+        for symptom in call.cx().index().symptoms() {
             let _ = writeln!(out, "- {}: {}", symptom.name, symptom.about);
         }
     }
-    let command = best.map(|best| format!("{} explain {} --full", catalogue::program(), best.name));
+    let command = best.map(|best| format!("{} explain {} --full", call.cx().program, best.name));
     Ok(Answer::new(&out).with("Command", &command.unwrap_or_default()))
 }

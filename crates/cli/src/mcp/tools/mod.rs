@@ -5,12 +5,14 @@ mod lookup;
 mod runs;
 mod what_if;
 
+use super::Shared;
 use super::answer::Answer;
 use super::input::{Input, Kind, Parameter};
 use super::source::limits;
-use crate::{Result, progress};
+use crate::{Context, Result, progress};
 use faultlab_ops::{Cancellation, Control};
 use serde_json::{Map, Value, json};
+use std::sync::Arc;
 use std::time::Instant;
 
 /// What an assistant is told once.
@@ -27,14 +29,17 @@ pub(super) const INSTRUCTIONS: &str = "Faultlab is a deterministic simulator of 
 /// A call of a tool.
 pub(super) struct Call {
     pub(super) input: Input,
-    /// The address of the site, with a slash at its end.
-    pub(super) site: String,
+    pub(super) shared: Arc<Shared>,
     pub(super) search_until: Instant,
     /// Stops this call, and no other.
     pub(super) cancellation: Cancellation,
 }
 
 impl Call {
+    pub(super) fn cx(&self) -> &Context {
+        &self.shared.cx
+    }
+
     /// The control of an operation that has no result before its end.
     fn control(&self) -> Control<'_> {
         Control::default().with_limits(limits()).with_cancellation(self.cancellation.clone())

@@ -23,7 +23,7 @@ use std::fmt::Write as _;
 const SEEDS: u64 = 200;
 
 pub(super) fn validate(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+    let loaded = source::of(call)?;
     let scenario = loaded.scenario();
     let title = one_line(scenario.title());
     let nodes = count(scenario.nodes().len() as u64, "node");
@@ -33,14 +33,14 @@ pub(super) fn validate(call: &Call) -> Result<Answer> {
         let _ = writeln!(out, "! {}", weak.sentences(&weak.gives_up.join(", ")));
     }
     let answer = Answer::new(&out).with("Variants", &variants(&loaded));
-    Ok(attest(&loaded, answer.with("Command", &command(&loaded, "run", &[])), &call.site, None))
+    Ok(attest(call, &loaded, answer.with("Command", &command(call.cx(), &loaded, "run", &[])), None))
 }
 
 pub(super) fn run(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+    let loaded = source::of(call)?;
     let with_card = call.input.flag("card");
     let report = simulate(call, &loaded, with_card)?;
-    let command = command(&loaded, "run", &[]);
+    let command = command(call.cx(), &loaded, "run", &[]);
     if report.end == End::EventLimit && report.failures.is_empty() {
         let [events, time] = [thousands(report.stats.events), crate::numbers::moment(report.ended)];
         let message = format!("the run has not ended after {events} events, at {time} of {}", report.duration);
@@ -48,13 +48,13 @@ pub(super) fn run(call: &Call) -> Result<Answer> {
         return Ok(Answer::error(&Failure::input(message, help)).with("Command", &command));
     }
     let plan = loaded.plan();
-    let mut out = text::brief(&*plan, &report);
+    let mut out = text::brief(call.cx(), &*plan, &report);
     if let Some(failure) = report.failures.first().filter(|_| with_card) {
-        let _ = write!(out, "\n{}", text::card(&*plan, &report, failure, &command));
+        let _ = write!(out, "\n{}", text::card(call.cx(), &*plan, &report, failure, &command));
     }
     // A long body is cut at its end, so the verdict is one of the facts below it.
     let answer = Answer::new(&out).with("Verdict", &text::conclusion(&report)).with("Variants", &variants(&loaded));
-    Ok(attest(&loaded, answer.with("Command", &command), &call.site, Some(&report)))
+    Ok(attest(call, &loaded, answer.with("Command", &command), Some(&report)))
 }
 
 fn variants(loaded: &Loaded) -> String {
@@ -74,11 +74,11 @@ pub(super) fn with_run(answer: Answer, call: &Call, what: &str, loaded: &Loaded)
 }
 
 fn with_report(answer: Answer, call: &Call, what: &str, loaded: &Loaded, report: &RunReport) -> Answer {
-    attest(loaded, answer.with(what, &command(loaded, "run", &[])), &call.site, Some(report))
+    attest(call, loaded, answer.with(what, &command(call.cx(), loaded, "run", &[])), Some(report))
 }
 
 pub(super) fn sweep(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+    let loaded = source::of(call)?;
     let seeds = call.input.number("seeds").unwrap_or(SEEDS);
     let from = call.input.number("from").unwrap_or(0);
     if seeds == 0 {
@@ -90,7 +90,7 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
     let swept = ops::sweep(&loaded, &options, &mut call.search_control())?;
     let done = swept.tally.verdicts().seeds;
     let mut out = format!("{}\n{}", one_line(loaded.scenario().title()), findings(&swept, seeds));
-    if let Some(text) = text::never_tested_in_words(&swept.tally, loaded.scenario().pattern()) {
+    if let Some(text) = text::never_tested_in_words(call.cx(), &swept.tally, loaded.scenario().pattern()) {
         let _ = writeln!(out, "- {text}");
     }
     if swept.was_interrupted {
@@ -99,14 +99,14 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
             writeln!(out, "The time ran out before {} were done. Call again with from = {next}.", count(seeds, "seed"));
     }
     let options = [vec![format!("--seeds={}", done.max(1))], call.input.options(&["from"])].concat();
-    let command = command(&loaded, "sweep", &options);
+    let command = command(call.cx(), &loaded, "sweep", &options);
     let Some((property, example)) = swept.first_failure() else {
         return with_run(Answer::new(&out).with("Command", &command), call, "As written", &loaded);
     };
     let mut first = loaded.source().clone();
     first.seed = Some(example.seed);
     first.class = example.class;
-    let first = source::load(first)?;
+    let first = source::load(call.cx(), first)?;
     let plan = format!("seed = {} and class = {}", example.seed, example.class);
     let _ = writeln!(out, "\nThe first failure has {plan}. `run` and `shrink` take both.");
     let _ = writeln!(out, "{property}: {}", example.seen);
@@ -148,7 +148,7 @@ fn findings(swept: &Swept, asked_seeds: u64) -> String {
 }
 
 pub(super) fn shrink(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+    let loaded = source::of(call)?;
     let mut options = ops::shrink::Options::default();
     options.property = call.input.text("property").map(str::to_owned);
     let shrunk = ops::shrink(&loaded, &options, &mut call.search_control())?;
@@ -161,12 +161,16 @@ pub(super) fn shrink(call: &Call) -> Result<Answer> {
     }
     let text = results::shrink::text(&shrunk);
     let _ = writeln!(out, "\n```toml\n{text}```");
-    let smallest = source::load(source::in_memory("shrunk", &text)?)?;
+    let smallest = source::load(call.cx(), source::in_memory(call, "shrunk", &text)?)?;
     let report = simulate(call, &smallest, true)?;
     if let Some(failure) = report.failures.first() {
-        let _ = write!(out, "\n{}", text::card(&*smallest.plan(), &report, failure, &command(&smallest, "run", &[])));
+        let _ = write!(
+            out,
+            "\n{}",
+            text::card(call.cx(), &*smallest.plan(), &report, failure, &command(call.cx(), &smallest, "run", &[]))
+        );
     }
     let options = [call.input.options(&["property"]), vec![format!("--out={}", smallest.source().name)]].concat();
-    let answer = Answer::new(&out).with("Command", &command(&loaded, "shrink", &options));
+    let answer = Answer::new(&out).with("Command", &command(call.cx(), &loaded, "shrink", &options));
     Ok(with_report(answer, call, "Result", &smallest, &report))
 }

@@ -9,32 +9,39 @@ use faultlab_core::engine::{Rate, Span};
 use faultlab_ops as ops;
 
 pub(super) fn impact(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+    let loaded = source::of(call)?;
     let mut options = ops::impact::Options::default();
     options.lasts = call.input.parsed("for", |text| text.parse::<Span>().map_err(|error| error.to_string()))?;
     options.cures = call.input.number("cures").map_or(options.cures, |cures| cures.try_into().unwrap_or(usize::MAX));
     let ranking = ops::impact(&loaded, &options, &mut call.control())?;
-    let command = source::command(&loaded, "impact", &call.input.options(&["for", "cures"]));
-    let answer = Answer::new(&crate::impact::report::text(&ranking, None, false)).with("Command", &command);
+    let command = source::command(call.cx(), &loaded, "impact", &call.input.options(&["for", "cures"]));
+    let answer = Answer::new(&crate::impact::report::text(call.cx(), &ranking, None, false)).with("Command", &command);
     let Some(worst) = ranking.rows.first() else { return with_run(answer, call, "As written", &loaded) };
     let mut document = ranking.worst_case(worst)?;
     document.0.insert("title".into(), crate::impact::words::failure(worst).into());
-    with_run(answer, call, "Worst case", &source::load(source::in_memory("worst", &document.text(&[]))?)?)
+    with_run(
+        answer,
+        call,
+        "Worst case",
+        &source::load(call.cx(), source::in_memory(call, "worst", &document.text(&[]))?)?,
+    )
 }
 
 pub(super) fn capacity(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+    let loaded = source::of(call)?;
     let mut options = ops::capacity::Options::default();
     options.vary = call.input.text("vary").map(str::to_owned);
     options.seeds = call.input.number("seeds").map_or(options.seeds, |seeds| seeds.try_into().unwrap_or(u32::MAX));
     options.rate = call.input.parsed("rate", |text| text.parse::<Rate>().map_err(|error| error.to_string()))?;
     options.lose = call.input.text("lose").map(str::to_owned);
     let findings = ops::capacity(&loaded, &options, &mut call.control())?;
-    let command = source::command(&loaded, "capacity", &call.input.options(&["vary", "rate", "lose", "seeds"]));
-    let answer = Answer::new(&crate::capacity::report::text(&findings, None, None)).with("Command", &command);
+    let command =
+        source::command(call.cx(), &loaded, "capacity", &call.input.options(&["vary", "rate", "lose", "seeds"]));
+    let answer =
+        Answer::new(&crate::capacity::report::text(call.cx(), &findings, None, None)).with("Command", &command);
     let Some((changes, seed)) = findings.first_failure() else { return with_run(answer, call, "As written", &loaded) };
     let mut beyond = loaded.source().clone();
     beyond.changes.extend(changes);
     beyond.seed = Some(seed);
-    with_run(answer, call, "Failure", &source::load(beyond)?)
+    with_run(answer, call, "Failure", &source::load(call.cx(), beyond)?)
 }

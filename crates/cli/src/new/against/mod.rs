@@ -2,7 +2,7 @@
 //!
 //! The other Rust files of this folder are those tests. They are no modules of the command; `tests/against` at the root runs them.
 
-use crate::catalogue;
+use crate::Context;
 use crate::output::Failure;
 use faultlab_scenario::help_for;
 
@@ -52,13 +52,13 @@ pub(super) struct Template {
 }
 
 impl Template {
-    pub(super) fn of(name: &str) -> Result<Self, Failure> {
+    pub(super) fn of(cx: &Context, name: &str) -> Result<Self, Failure> {
         if name == "process" {
             let help = "write --application --language rust in its place, which tests the binaries of a crate";
             return Err(Failure::input("the pattern `process` runs your programs, and has none to test", help));
         }
         let test = TESTS.iter().find(|(pattern, _)| *pattern == name);
-        let group = catalogue::groups().iter().find(|group| group.patterns.iter().any(|it| it.name() == name));
+        let group = cx.groups.iter().find(|group| group.patterns.iter().any(|it| it.name() == name));
         let Some((&(pattern, test), group)) = test.zip(group) else {
             let help = help_for("patterns", name, TESTS.iter().map(|(pattern, _)| *pattern));
             return Err(Failure::input(format!("there is no pattern `{name}`"), help));

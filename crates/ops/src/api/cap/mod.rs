@@ -8,6 +8,7 @@ mod experiment;
 mod numbers;
 mod outcomes;
 mod stores;
+pub mod theory;
 
 pub use experiment::{Experiment, Request};
 pub use numbers::{Availability, latencies};

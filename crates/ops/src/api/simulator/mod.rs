@@ -39,12 +39,13 @@ impl Default for Limits {
 impl Limits {
     /// The same for an operation. It starts no thread and no program.
     pub fn of_operations(&self) -> crate::Limits {
-        let mut limits = crate::Limits::default();
-        limits.threads = 1;
-        limits.bytes = self.bytes;
-        limits.events = self.events;
-        limits.allows_programs = false;
-        limits
+        crate::Limits {
+            threads: 1,
+            bytes: self.bytes,
+            events: self.events,
+            allows_programs: false,
+            ..Default::default()
+        }
     }
 }
 

@@ -13,10 +13,12 @@ use faultlab_scenario::RunOptions;
 use serde_json::json;
 
 pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Result {
-    let mut options = ops::run::Options::default();
-    options.trace = wanted.card || wanted.block || wanted.trace;
-    // Charts over time show no causes.
-    options.controls = wanted.block || !wanted.trace;
+    // Charts over time show no causes, so they need no control runs.
+    let options = ops::run::Options {
+        trace: wanted.card || wanted.block || wanted.trace,
+        controls: wanted.block || !wanted.trace,
+        ..Default::default()
+    };
     let mut report = ops::run(loaded, &options, control)?;
     let plan = loaded.plan();
     let summary = Data::of(&report, loaded.pattern().self_checks());

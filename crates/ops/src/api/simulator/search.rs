@@ -26,9 +26,7 @@ pub(super) fn progress(progress: Progress<'_>) -> Option<Value> {
 }
 
 pub(super) fn sweep(loaded: &Loaded, seeds: Range<u64>, fail_fast: bool, control: &mut Control) -> Result {
-    let mut options = ops::sweep::Options::default();
-    options.seeds = seeds;
-    options.fail_fast = fail_fast;
+    let options = ops::sweep::Options { seeds, fail_fast, ..Default::default() };
     let swept = ops::sweep(loaded, &options, control)?;
     let failure = swept.first_failure().map(|(property, first)| {
         json!({ "seed": first.seed, "class": first.class, "property": property, "seen": first.seen })
@@ -37,17 +35,15 @@ pub(super) fn sweep(loaded: &Loaded, seeds: Range<u64>, fail_fast: bool, control
 }
 
 pub(super) fn shrink(loaded: &Loaded, property: Option<String>, runs: u32, control: &mut Control) -> Result {
-    let mut options = ops::shrink::Options::default();
-    options.property = property;
-    options.runs = runs;
+    let options = ops::shrink::Options { property, runs, ..Default::default() };
     let shrunk = ops::shrink(loaded, &options, control)?;
     Ok(json!({ "summary": results::shrink::json(loaded, &shrunk), "text": results::shrink::text(&shrunk) }))
 }
 
 fn impact_options(lasts: Option<&str>) -> Result<ops::impact::Options> {
     let no_time = |_| Refusal::new("`for` is no length of time", "write it as \"10s\"");
-    let mut options = ops::impact::Options::default();
-    options.lasts = lasts.map(str::parse).transpose().map_err(no_time)?;
+    let options =
+        ops::impact::Options { lasts: lasts.map(str::parse).transpose().map_err(no_time)?, ..Default::default() };
     Ok(options)
 }
 
@@ -72,8 +68,6 @@ pub(super) fn impact(
 }
 
 pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, control: &mut Control) -> Result {
-    let mut options = ops::capacity::Options::default();
-    options.vary = vary;
-    options.seeds = seeds;
+    let options = ops::capacity::Options { vary, seeds, ..Default::default() };
     Ok(json!({ "summary": results::capacity::json(&ops::capacity(loaded, &options, control)?) }))
 }

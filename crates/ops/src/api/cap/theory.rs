@@ -1,17 +1,36 @@
 //! What the theory says about a consistent and an available store, for `faultlab reproduce cap`.
 
+use super::{Availability, CRDT, Experiment, LOCAL, OpOutcome, RAFT, Request, Run, Store, anti_entropy};
 use faultlab_core::engine::Span;
-use faultlab_ops::api::cap::{
-    Availability, CRDT, Experiment, LOCAL, OpOutcome, RAFT, Request, Run, Store, anti_entropy,
-};
+use faultlab_scenario::Catalogue;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
-/// It belongs to no single pattern.
-pub(crate) static MODEL: Model = Model::new(
+const PARAMETERS: &[Parameter] = &[
+    Parameter::count("sites", "How many sites there are", Experiment::USUAL.sites, 3, 9),
+    Parameter::percent("cut", "The share of the sites that is cut off, rounded down", 40, 12, 49),
+    Parameter::length(
+        "partition",
+        "How long the partition lasts",
+        Span::from_secs(8),
+        Span::from_secs(6),
+        Span::from_secs(120),
+    ),
+    Parameter::length(
+        "latency",
+        "The time from one site to the next",
+        Experiment::USUAL.latency,
+        Span::from_millis(1),
+        Span::from_millis(12),
+    ),
+];
+
+/// The study needs patterns of several groups, so its caller binds [`trial`] to those that it has.
+pub const fn model(trial: fn(&Values, usize, u64) -> Vec<Span>) -> Model {
+    Model::new(
     "cap",
     "What Raft and a CRDT answer during a partition, and what a majority costs without one",
     |values| CASES.iter().map(|case| case.prediction(&experiment(values, 0))).collect(),
-    |values, case, seed| CASES[case].trial(&experiment(values, seed)),
+    trial,
 )
 .with_source(
     "CAP and PACELC. If a share m of the clients is cut off, a consistent store answers 1 - m of the operations, and none wrongly. An \
@@ -19,17 +38,19 @@ pub(crate) static MODEL: Model = Model::new(
      to a majority of n servers waits for the n/2 nearest followers, rounded down",
     "The experiment of `faultlab cap`. Raft's availability counts from 4 s after the partition began, when it has a new leader",
 )
-.with_parameters(&[
-    Parameter::count("sites", "How many sites there are", Experiment::USUAL.sites, 3, 9),
-    Parameter::percent("cut", "The share of the sites that is cut off, rounded down", 40, 12, 49),
-    Parameter::length("partition", "How long the partition lasts", Span::from_secs(8), Span::from_secs(6), Span::from_secs(120)),
-    Parameter::length("latency", "The time from one site to the next", Experiment::USUAL.latency, Span::from_millis(1), Span::from_millis(12)),
-])
+.with_parameters(PARAMETERS)
 .with_problem(|values| {
     let help = format!("choose a `cut` of at least {}%", 100_u32.div_ceil(values.count("sites")));
     (experiment(values, 0).cut() == 0).then(|| ("`cut` is less than one site".into(), help))
 })
-.with_trials(10);
+.with_trials(10)
+}
+
+/// What one run of a case measures.
+pub fn trial(patterns: &Catalogue, values: &Values, case: usize, seed: u64) -> Vec<Span> {
+    let (case, it) = (&CASES[case], &experiment(values, seed));
+    case.store.run(patterns, it, &(case.requests)(it)).map(|run| (case.measured)(it, &run)).unwrap_or_default()
+}
 
 fn experiment(values: &Values, seed: u64) -> Experiment {
     let (sites, partition, latency) = (values.count("sites"), values.length("partition"), values.length("latency"));
@@ -108,13 +129,6 @@ impl Case {
             within,
             By::Formula,
         )
-    }
-
-    fn trial(&self, it: &Experiment) -> Vec<Span> {
-        self.store
-            .run(crate::catalogue::all(), it, &(self.requests)(it))
-            .map(|run| (self.measured)(it, &run))
-            .unwrap_or_default()
     }
 }
 
