@@ -1,8 +1,8 @@
 //! What every subcommand may need: the patterns and files of the program, and the options that hold
 //! for the whole command.
 
-use crate::explain::search::Index;
 use crate::files::carried;
+use faultlab_ops::book::search::Index;
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{AnyPattern, Catalogue, Group};

@@ -1,22 +1,20 @@
 //! `faultlab explain`: finds what a name means. That is a pattern, a topic, a fault, a product, a property, or a page or symptom of the
 //! book's catalogue, in this order.
 
-mod book;
 mod overview;
 mod page;
 mod pattern;
 mod product;
-pub(super) mod search;
 
 use super::layout::wrapped;
 use super::output::{self, BOLD, Failure, styled};
 use super::{Context, Exit, faults, format, lab, limits};
-pub(super) use book::plain;
-use book::{Book, Entry};
 use faultlab_check::{NO_PANIC, PROGRESS, Property, SETTLING, former};
+use faultlab_ops::book::search::{self, Kind};
+use faultlab_ops::book::{Book, Entry};
 use faultlab_render::text::Locale;
 use faultlab_scenario::{EVERY_FAULT, NO_HANG, nearest};
-use search::Kind;
+
 use std::path::PathBuf;
 
 /// The owner of the properties that all runs have.

@@ -4,12 +4,13 @@ use super::files::{Batch, Place, lock, said, unreadable, unwritable};
 use super::output::{self, Failure};
 use super::{json, sweep_report};
 use crate::Context;
+use faultlab_ops::journal::{self, Resumed, first_line};
 use faultlab_scenario::AnyScenario;
-use faultlab_search::explore::journal::{BadJournal, Header, Reader};
+use faultlab_search::explore::journal::Header;
 use faultlab_search::explore::outcome::Outcome;
-use serde::{Deserialize, Serialize};
+
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
@@ -42,22 +43,23 @@ impl Journal {
         if !fresh && set_aside(cx, &path, header)? {
             file = open(&path)?;
         }
-        let found = if fresh { None } else { resume(cx, &path, header, scenario, hear)? };
-        let (sound, left) = match found.clone() {
-            Some(Resumed { sound, left, replaced }) => {
-                if replaced {
-                    file = open(&path)?;
-                }
-                (sound, left)
+        let name = path.display().to_string();
+        let found = if fresh { None } else { journal::resume(&name, read(&path)?, header, scenario, hear)? };
+        let (sound, left) = match found {
+            Some(Resumed { outcomes, left, grows: true }) => {
+                let length = relabel(cx, &path, header, outcomes)?;
+                file = open(&path)?;
+                (length, left)
             }
+            Some(Resumed { outcomes, left, .. }) => (outcomes.end, left),
             None => (0, header.part()),
         };
         // What was torn goes, and what is written from here on follows what was whole.
         let placed = file.set_len(sound).and_then(|()| file.seek(SeekFrom::Start(sound)));
         placed.map_err(|error| unwritable(&path, &error))?;
         let mut journal = Self { path, file, sound };
-        if found.is_none() {
-            journal.write(&first_line(cx, header)).map_err(|error| unwritable(&journal.path, &error))?;
+        if sound == 0 {
+            journal.write(&first_line(header, &cx.changes)).map_err(|error| unwritable(&journal.path, &error))?;
         }
         Ok((journal, left))
     }
@@ -95,28 +97,6 @@ impl Journal {
     }
 }
 
-/// The first line of a journal. `set` has the values of `--set`, without which its seeds give other runs.
-#[derive(Deserialize, Serialize)]
-struct FirstLine {
-    #[serde(flatten)]
-    header: Header,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    set: Vec<String>,
-}
-
-pub(super) fn first_line(cx: &Context, header: &Header) -> String {
-    let line = FirstLine { header: header.clone(), set: cx.changes.clone() };
-    serde_json::to_string(&line).expect("a header is plain data") + "\n"
-}
-
-/// The values of `--set` with which a journal was written, as far as it tells.
-pub(super) fn stored_changes(path: &Path) -> Vec<String> {
-    let first =
-        |file| serde_json::Deserializer::from_reader(BufReader::new(file)).into_iter::<FirstLine>().next()?.ok();
-    // A pipe cannot be read twice.
-    path.is_file().then(|| File::open(path).ok()).flatten().and_then(first).map(|line| line.set).unwrap_or_default()
-}
-
 /// Opens a journal for writing, if no other sweep does so.
 fn open(path: &Path) -> super::Result<File> {
     let file = OpenOptions::new().create(true).truncate(false).write(true).open(path);
@@ -130,15 +110,12 @@ fn open(path: &Path) -> super::Result<File> {
 
 /// Renames a journal that another version of Faultlab wrote, and says so. Returns whether there was one.
 ///
-/// That version may have drawn other plans, so its results cannot be continued. Refusing would break a script at each upgrade.
+/// Refusing would break a script at each upgrade.
 fn set_aside(cx: &Context, path: &Path, header: &Header) -> super::Result<bool> {
-    let file = File::open(path).map_err(|error| unreadable(path, &error))?;
-    // `resume` explains a journal that cannot be read.
-    let found = Reader::new(BufReader::new(file)).header().ok().flatten();
-    let Some(old) = found.filter(|found| found.version != header.version) else { return Ok(false) };
+    let Some(version) = journal::other_version(read(path)?, header) else { return Ok(false) };
     // The version is text from a file, and becomes a part of a name.
     let is_plain = |letter: &char| letter.is_ascii_alphanumeric() || ".+-".contains(*letter);
-    let version: String = old.version.chars().filter(is_plain).take(40).collect();
+    let version: String = version.chars().filter(is_plain).take(40).collect();
     let name =
         |copy| if copy == 1 { format!("sweep-{version}.jsonl") } else { format!("sweep-{version}-{copy}.jsonl") };
     let aside = (1..).map(|copy: u64| path.with_file_name(name(copy))).find(|aside| !aside.exists());
@@ -153,54 +130,17 @@ fn set_aside(cx: &Context, path: &Path, header: &Header) -> super::Result<bool> 
     Ok(true)
 }
 
-/// A journal that is gone on with.
-#[derive(Clone)]
-struct Resumed {
-    /// The bytes of its whole lines.
-    sound: u64,
-    /// The seeds that it lacks.
-    left: Range<u64>,
-    /// Whether a new file is in its place.
-    replaced: bool,
-}
-
-/// Reads what a journal holds; none if it is empty.
-fn resume(
-    cx: &Context,
-    path: &Path,
-    header: &Header,
-    scenario: &dyn AnyScenario,
-    hear: &mut dyn FnMut(Outcome),
-) -> super::Result<Option<Resumed>> {
-    let file = File::open(path).map_err(|error| unreadable(path, &error))?;
-    let bad = |error| bad(path, &error, "replace it with --fresh, or choose another folder with --out");
-    let mut reader = Reader::new(BufReader::new(file));
-    let Some(found) = reader.header().map_err(bad)? else { return Ok(None) };
-    let another = |difference: String| {
-        let message = format!("{} is the journal of another sweep: {difference}", path.display());
-        Failure::input(message, "replace it with --fresh, or choose another folder with --out")
-    };
-    let (head, grows) = (reader.sound(), found.grows_into(header));
-    let difference = found.difference(header).or_else(|| (found.shard != header.shard).then(|| parts(&found, header)));
-    if let Some(difference) = difference.filter(|_| !grows) {
-        return Err(another(difference));
-    }
-    let mut last = None;
-    let left = reader.outcomes(header.part(), &mut |outcome| {
-        last = Some(outcome.clone());
-        hear(outcome);
-    });
-    let left = left.map_err(bad)?;
-    if let Some(difference) = last.and_then(|last| header.contradiction(&last, scenario)) {
-        return Err(another(difference));
-    }
-    let sound = if grows { relabel(cx, path, header, head..reader.sound())? } else { reader.sound() };
-    Ok(Some(Resumed { sound, left, replaced: grows }))
+/// Opens a journal for reading.
+pub(super) fn read(path: &Path) -> super::Result<BufReader<File>> {
+    let mut journal = BufReader::new(File::open(path).map_err(|error| unreadable(path, &error))?);
+    // A folder can be opened, but not read.
+    journal.fill_buf().map_err(|error| unreadable(path, &error))?;
+    Ok(journal)
 }
 
 /// Puts another header before the outcomes of a journal, which lie at these bytes; returns how long it is then.
 fn relabel(cx: &Context, path: &Path, header: &Header, outcomes: Range<u64>) -> super::Result<u64> {
-    let (line, length) = (first_line(cx, header), outcomes.end - outcomes.start);
+    let (line, length) = (first_line(header, &cx.changes), outcomes.end - outcomes.start);
     let mut batch = Batch::at(cx, path.parent().unwrap_or(Path::new("")), Place::Working)?;
     batch.add(NAME, |file| {
         let mut old = File::open(path)?;
@@ -210,28 +150,4 @@ fn relabel(cx: &Context, path: &Path, header: &Header, outcomes: Range<u64>) -> 
     })?;
     batch.finish()?;
     Ok(line.len() as u64 + length)
-}
-
-fn parts(found: &Header, wanted: &Header) -> String {
-    let part = |header: &Header| format!("{}/{}", header.shard.0, header.shard.1);
-    format!("it is part {}, and this is part {}", part(found), part(wanted))
-}
-
-/// Begins to read the journal of a finished sweep or part of one.
-pub(super) fn read(path: &Path) -> super::Result<(Header, Reader<BufReader<File>>)> {
-    let file = File::open(path).map_err(|error| unreadable(path, &error))?;
-    let mut reader = Reader::new(BufReader::new(file));
-    let help = "name the sweep.jsonl of a sweep, or the folder that holds it";
-    match reader.header().map_err(|error| bad(path, &error, help))? {
-        Some(header) => Ok((header, reader)),
-        None => Err(Failure::input(format!("{} is empty", path.display()), help)),
-    }
-}
-
-/// What to say about a journal that cannot be used.
-pub(super) fn bad(path: &Path, error: &BadJournal, help: &str) -> Failure {
-    match error {
-        BadJournal::Io(error) => unreadable(path, error),
-        _ => Failure::input(format!("{}: {error}", path.display()), help),
-    }
 }

@@ -2,7 +2,7 @@
 
 use super::output::{BOLD, is_mark, styled};
 use faultlab_render::text::Dictionary;
-pub(super) use faultlab_render::text::broken;
+pub(super) use faultlab_render::text::{broken, one_line};
 
 use unicode_width::UnicodeWidthStr;
 
@@ -28,11 +28,6 @@ pub(super) fn wrapped(text: &str, indent: &str) -> String {
 /// How many columns of a terminal a text takes. Its styles take none.
 pub(super) fn columns(text: &str) -> usize {
     text.split(is_mark).map(UnicodeWidthStr::width).sum()
-}
-
-/// A name or a title on one line.
-pub(super) fn one_line(text: &str) -> String {
-    text.trim_end_matches('\n').replace(['\n', '\t'], " ")
 }
 
 /// A line, or several, that begin with what they are about; nothing if there is nothing to say.

@@ -3,11 +3,12 @@
 use super::files::{self, Batch, Place};
 use super::output::{self, BOLD, Failure, styled};
 use super::sweep_report::{self, Explanation, Shown};
-use super::{consent, journal, json, programs, sweep};
+use super::{consent, journal, programs, sweep};
 use crate::Context;
-use faultlab_core::engine::ordered::{OrderedSet, Sorting};
+use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_ops::journal::{Part, first_line, in_order, merge, stored_changes};
 use faultlab_programs::Scenario;
-use faultlab_search::explore::journal::{Header, Reader};
+use faultlab_search::explore::journal::Header;
 use faultlab_search::explore::tally::{Subject, Tally};
 use std::fs::File;
 use std::io::{BufReader, BufWriter, Write};
@@ -45,13 +46,6 @@ pub(super) struct Arguments {
     verbose: bool,
 }
 
-/// A part whose header was read.
-struct Part {
-    path: PathBuf,
-    header: Header,
-    reader: Reader<BufReader<File>>,
-}
-
 pub(super) fn run(cx: &Context, arguments: &Arguments, given: &[String]) -> super::Result {
     let mut variants = Vec::from_iter(arguments.parts.iter().flat_map(|folder| entries(&folder.join("variants"))));
     variants.retain(|variant| !parts_in(variant).is_empty());
@@ -82,37 +76,21 @@ fn one(cx: &Context, arguments: &Arguments, given: &[String]) -> super::Result {
         none if none.is_empty() => vec![path.clone()],
         parts => parts,
     });
-    let parts = all.map(|path| open(&path)).collect::<Result<Vec<_>, _>>()?;
-    let parts = in_order(parts)?;
-    let paths: Vec<&Path> = parts.iter().map(|part| part.path.as_path()).collect();
+    let paths: Vec<PathBuf> = all.map(|path| if path.is_dir() { path.join(journal::NAME) } else { path }).collect();
+    let parts = in_order(paths.iter().map(|path| open(path)).collect::<Result<_, _>>()?)?;
     files::keep_inputs(&place.join(journal::NAME), &paths)?;
     let header = Header { shard: (1, 1), ..parts[0].header.clone() };
-    let cx = &cx.with_changes(changes_of(&parts[0], given)?);
-    let mut tally = Tally::default();
+    let cx = &cx.with_changes(changes_of(Path::new(&parts[0].name), &header, given)?);
     files::check_results(cx, &place, |_| true)?;
     // A folder that the user has named is one of results only if it has a journal of this scenario.
-    let is_ours = journal::read(&place.join(journal::NAME)).is_ok_and(|(found, _)| found.file == header.file);
+    let is_ours = open(&place.join(journal::NAME)).is_ok_and(|found| found.header.file == header.file);
     let mut batch =
         Batch::at(cx, &place, if is_ours || arguments.out.is_none() { Place::Results } else { Place::Named })?;
-    let mut failure = None;
-    batch.add(journal::NAME, |file| {
+    let tally = batch.add(journal::NAME, |file| {
         let mut out = BufWriter::new(file);
-        out.write_all(journal::first_line(cx, &header).as_bytes())?;
-        for part in parts {
-            match copy(part, &mut out, &mut tally) {
-                Err(Copying::Part(refused)) => {
-                    failure = Some(refused);
-                    return Ok(());
-                }
-                Err(Copying::Out(error)) => return Err(error),
-                Ok(()) => {}
-            }
-        }
-        out.flush()
-    })?;
-    if let Some(failure) = failure {
-        return Err(failure);
-    }
+        out.write_all(first_line(&header, &cx.changes).as_bytes())?;
+        merge(parts, &mut out)
+    })??;
     let (subject, file) = (Subject::from(&header), Path::new(&header.file));
     let version = &header.version;
     let explanation = explanation(cx, file, &header, &tally);
@@ -134,18 +112,6 @@ fn one(cx: &Context, arguments: &Arguments, given: &[String]) -> super::Result {
         output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
     }
     Ok(sweep::exit(&shown))
-}
-
-/// The values of `--set` with which a part ran. Others would make its results seem to be about settings that never ran.
-fn changes_of(part: &Part, given: &[String]) -> super::Result<Vec<String>> {
-    let stored = journal::stored_changes(&part.path);
-    let Some(other) = given.iter().find(|change| !stored.contains(change)) else { return Ok(stored) };
-    if stored.is_empty() && part.header.version != env!("CARGO_PKG_VERSION") {
-        output::note("--set has no effect: the results are those of the settings with which the parts ran");
-        return Ok(stored);
-    }
-    let message = format!("{} did not run with --set {other}", part.path.display());
-    Err(Failure::input(message, "leave --set out, and the settings of the parts are taken; or sweep again with it"))
 }
 
 /// What was varied and how each property broke, if the scenario is still where the parts were made, and runs as it did there.
@@ -202,72 +168,19 @@ fn entries(folder: &Path) -> OrderedSet<PathBuf> {
     std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
 
-fn open(path: &Path) -> super::Result<Part> {
-    let path = if path.is_dir() { path.join(journal::NAME) } else { path.to_path_buf() };
-    let (header, reader) = journal::read(&path)?;
-    Ok(Part { path, header, reader })
+fn open(path: &Path) -> super::Result<Part<BufReader<File>>> {
+    Part::read(path.display().to_string(), journal::read(path)?)
 }
 
-/// The parts from the first to the last, if they are all of one sweep and each is there once.
-fn in_order(mut parts: Vec<Part>) -> super::Result<Vec<Part>> {
-    parts.order_by_key(|part| part.header.shard);
-    let first = &parts[0];
-    for other in &parts[1..] {
-        let apart = (first.header.shard.1 != other.header.shard.1).then(|| {
-            format!("one is cut into {} parts, the other into {}", first.header.shard.1, other.header.shard.1)
-        });
-        if let Some(difference) = first.header.difference(&other.header).or(apart) {
-            let message = format!(
-                "{} and {} belong to different sweeps: {difference}",
-                first.path.display(),
-                other.path.display()
-            );
-            return Err(Failure::input(message, "name the parts of one sweep"));
-        }
+/// The values of `--set` with which a part ran. Others would make its results seem to be about settings that never ran.
+fn changes_of(part: &Path, header: &Header, given: &[String]) -> super::Result<Vec<String>> {
+    // A pipe cannot be read twice.
+    let stored = if part.is_file() { stored_changes(journal::read(part)?) } else { Vec::new() };
+    let Some(other) = given.iter().find(|change| !stored.contains(change)) else { return Ok(stored) };
+    if stored.is_empty() && header.version != env!("CARGO_PKG_VERSION") {
+        output::note("--set has no effect: the results are those of the settings with which the parts ran");
+        return Ok(stored);
     }
-    let twice = parts.windows(2).find(|pair| pair[0].header.shard == pair[1].header.shard);
-    if let Some([one, other]) = twice {
-        let (part, parts) = one.header.shard;
-        let message = format!("{} and {} are both part {part} of {parts}", one.path.display(), other.path.display());
-        return Err(Failure::input(message, "name each part once"));
-    }
-    let there: OrderedSet<u64> = parts.iter().map(|part| part.header.shard.0).collect();
-    let all = first.header.shard.1;
-    if let Some(missing) = (1..=all).find(|number| !there.contains(number)) {
-        let message = format!("part {missing} of {all} is missing");
-        return Err(Failure::input(message, format!("run it with --shard {missing}/{all}, and name it too")));
-    }
-    Ok(parts)
-}
-
-/// Why a part was not copied.
-enum Copying {
-    Part(Failure),
-    Out(std::io::Error),
-}
-
-fn copy(mut part: Part, out: &mut impl Write, tally: &mut Tally) -> Result<(), Copying> {
-    let mut written = Ok(());
-    let left = part.reader.outcomes(part.header.part(), &mut |outcome| {
-        tally.add(&outcome);
-        if written.is_ok() {
-            written = out.write_all(json::line(&outcome).as_bytes());
-        }
-    });
-    written.map_err(Copying::Out)?;
-    let left = left.map_err(|error| {
-        let help = "a journal is only written by `faultlab sweep`: run that part again with --fresh";
-        Copying::Part(journal::bad(&part.path, &error, help))
-    })?;
-    if left.is_empty() {
-        return Ok(());
-    }
-    let (number, parts) = part.header.shard;
-    let seeds = match left.end - left.start {
-        1 => format!("seed {}", left.start),
-        _ => format!("the seeds from {} to {}", left.start, left.end - 1),
-    };
-    let message = format!("{} lacks {seeds}", part.path.display());
-    let help = format!("its sweep was interrupted: run it again with --shard {number}/{parts} to continue");
-    Err(Copying::Part(Failure::input(message, help)))
+    let message = format!("{} did not run with --set {other}", part.display());
+    Err(Failure::input(message, "leave --set out, and the settings of the parts are taken; or sweep again with it"))
 }

@@ -19,18 +19,26 @@
 
 #[cfg(feature = "api")]
 pub mod api;
+#[cfg(feature = "command")]
+pub mod book;
 pub mod capacity;
 pub mod changes;
 pub mod check;
 mod control;
 mod error;
+#[cfg(feature = "command")]
+pub mod glomers;
 pub mod impact;
 #[cfg(feature = "import")]
 pub mod import;
+#[cfg(feature = "command")]
+pub mod journal;
 pub mod judge;
 mod load;
 pub mod run;
 pub mod shrink;
+#[cfg(feature = "command")]
+pub mod store;
 pub mod sweep;
 mod what_if;
 

@@ -1,9 +1,9 @@
 //! What fits one screen: all that can be explained, and a pattern of the simulator in brief.
 
-use super::book::Book;
 use crate::Context;
 use crate::layout::{FACT, columns, fact, wrapped};
 use crate::output::{BOLD, DIM, styled};
+use faultlab_ops::book::Book;
 use faultlab_scenario::{AnyPattern, SettingInfo};
 
 /// The topics that are no pattern and no page.

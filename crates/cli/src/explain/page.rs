@@ -1,10 +1,10 @@
 //! Pages and symptoms of the book's catalogue, on one screen each.
 
-use super::book::{Book, Cause, Entry, Page};
 use crate::Context;
 use crate::layout::{FACT, fact, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
+use faultlab_ops::book::{Book, Cause, Entry, Page};
 use std::fmt::Write as _;
 use std::path::Path;
 

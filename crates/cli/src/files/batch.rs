@@ -100,7 +100,7 @@ impl Batch {
     }
 
     /// Writes stored data, such as a trace, exactly as `write` gives it.
-    pub(crate) fn add(&mut self, name: &str, write: impl FnOnce(&mut File) -> io::Result<()>) -> Result<()> {
+    pub(crate) fn add<T>(&mut self, name: &str, write: impl FnOnce(&mut File) -> io::Result<T>) -> Result<T> {
         let place = self.folder.join(name);
         self.make(place.parent().unwrap_or(Path::new("")))?;
         if place.is_dir() {

@@ -1,17 +1,14 @@
 //! `faultlab glomers`: writes the scenario for a level of Gossip Glomers or for Maelstrom's options, and runs it.
 
-mod levels;
 mod options;
-mod scenario;
 
 use super::numbers::how_many;
 use super::output::{self, Failure};
 use super::{Context, Exit, files, run};
 use clap::Parser;
+use faultlab_ops::glomers::{self, Level, Options, Program};
 use faultlab_programs::{Process, Scenario};
-use faultlab_scenario::{AnyPattern, Problem, help_for};
-use levels::{LEVELS, Level};
-use options::{Options, WORKLOADS};
+use faultlab_scenario::{AnyPattern, Problem};
 use std::path::{Path, PathBuf};
 
 /// Test your own program with a level of Gossip Glomers or a workload of Maelstrom
@@ -55,29 +52,25 @@ pub(super) struct Arguments {
     #[arg(long)]
     json: bool,
     #[command(flatten, next_help_heading = "Maelstrom's options")]
-    options: Options,
+    options: options::Options,
 }
 
-/// A command line of its own for some arguments.
+/// A command line for `faultlab run`.
 #[derive(Parser)]
-#[command(no_binary_name = true, args_override_self = true)]
-struct Line<A: clap::Args> {
+#[command(no_binary_name = true)]
+struct Line {
     #[command(flatten)]
-    arguments: A,
+    arguments: run::Arguments,
 }
 
 pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
-    let (level, options) = choose(arguments)?;
-    if options.servers() == 1 && options.faults().any(|kind| kind == "partition") {
-        return Err(Failure::input(
-            "one server cannot be partitioned",
-            "raise --node-count, or leave out `--nemesis partition`",
-        ));
-    }
+    let (level, options) = glomers::choose(arguments.level.as_deref().unwrap_or("test"))?;
+    let options = arguments.options.clone().or(options);
+
     let count = if arguments.print { 1 } else { arguments.test_count };
     let seeds = arguments.seed..arguments.seed.saturating_add(count).min(1 << 63);
     for seed in seeds {
-        let exit = run_seed(cx, arguments, level, &options, seed)?;
+        let exit = run_seed(cx, arguments, level.as_ref(), &options, seed)?;
         if exit != Exit::Passed {
             return Ok(exit);
         }
@@ -87,7 +80,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
 
 /// Saves the scenario with this seed, and runs it.
 fn run_seed(cx: &Context, arguments: &Arguments, level: Option<&Level>, options: &Options, seed: u64) -> super::Result {
-    let text = scenario::of(arguments, level, options, seed).text(&[]);
+    let text = glomers::scenario(&program(arguments), level, options, seed)?.text(&[]);
     // The user wrote options and no file, so a problem has no line to show.
     let refuse = |problem: &Problem| Failure::input(&problem.message, problem.help.clone().unwrap_or_default());
     let scenario =
@@ -106,21 +99,12 @@ fn run_seed(cx: &Context, arguments: &Arguments, level: Option<&Level>, options:
     run::run(cx, &run_arguments(arguments, &place))
 }
 
-/// The level, if one is named, and the options with those that it stands for.
-fn choose(arguments: &Arguments) -> super::Result<(Option<&'static Level>, Options)> {
-    let name = arguments.level.as_deref();
-    let level = LEVELS.iter().find(|level| Some(level.name) == name);
-    let words = match (level, name.unwrap_or("test")) {
-        (Some(level), _) => level.options.iter().flat_map(|options| options.split(' ')).collect(),
-        (_, workload) if WORKLOADS.contains(&workload) => vec!["-w", workload],
-        // As in `maelstrom test`.
-        (_, "test") => Vec::new(),
-        (_, other) => {
-            let help = help_for("levels and workloads", other, LEVELS.iter().map(|level| level.name).chain(WORKLOADS));
-            return Err(Failure::input(format!("there is no level `{other}`"), help));
-        }
-    };
-    Ok((level, arguments.options.clone().or(Line::parse_from(words).arguments)))
+fn program(Arguments { bin, args, time, .. }: &Arguments) -> Program<'_> {
+    // For Maelstrom, `--bin node.py` is a file here and no name in PATH.
+    let is_here = !bin.contains(std::path::is_separator) && Path::new(bin).is_file();
+    let file = if is_here { format!("./{bin}") } else { bin.clone() };
+    let time = time.as_deref().or((!faultlab_ptrace::CAN_SIMULATE).then_some("real"));
+    Program { command: [&[file], &args[..]].concat(), time }
 }
 
 fn run_arguments(arguments: &Arguments, scenario: &Path) -> run::Arguments {

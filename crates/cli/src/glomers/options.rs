@@ -1,38 +1,28 @@
 //! Maelstrom's options.
 
 use faultlab_core::engine::{Share, Span};
-
-pub(super) const WORKLOADS: [&str; 10] = [
-    "echo",
-    "unique-ids",
-    "broadcast",
-    "g-set",
-    "g-counter",
-    "pn-counter",
-    "lin-kv",
-    "txn-list-append",
-    "txn-rw-register",
-    "kafka",
-];
+use faultlab_ops::glomers::{self, Concurrency, WORKLOADS};
 
 /// Makes the options, and `or`, which must know them all.
 macro_rules! options {
     ($($(#[$about:meta])* $name:ident: ($($kind:tt)*),)*) => {
         #[derive(Clone, clap::Args)]
         pub(super) struct Options {
-            $($(#[$about])* pub(super) $name: Option<$($kind)*>,)*
+            $($(#[$about])* $name: Option<$($kind)*>,)*
+            /// A server for each of these names, with commas; they are called n0, n1 and so on
+            #[arg(long, short, alias = "node", value_name = "NAMES", value_delimiter = ',')]
+            nodes: Option<Vec<String>>,
             /// Accepted for old command lines: logs and messages are always recorded
             #[arg(long, aliases = ["log-net-send", "log-net-recv"], hide = true, action = clap::ArgAction::Count)]
             log_stderr: u8,
         }
 
         impl Options {
-            /// These options, and the others where these say nothing.
-            pub(super) fn or(self, others: Self) -> Self {
+            /// These options, and those of a level where these say nothing.
+            pub(super) fn or(self, mut level: glomers::Options) -> glomers::Options {
                 // `--node-count` overrides `--nodes`, and both override the level.
-                let named = self.nodes.as_ref().map(|names| names.len() as u32);
-                let node_count = self.node_count.or(named).or(others.node_count);
-                Self { node_count, ..Self { $($name: self.$name.or(others.$name),)* ..self } }
+                level.node_count = self.nodes.map(|names| names.len() as u32).or(level.node_count);
+                glomers::Options { $($name: self.$name.or(level.$name),)* }
             }
         }
     };
@@ -45,9 +35,7 @@ options! {
     /// Number of servers [default: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100))]
     node_count: (u32),
-    /// A server for each of these names, with commas; they are called n0, n1 and so on
-    #[arg(long, short, alias = "node", value_name = "NAMES", value_delimiter = ',')]
-    nodes: (Vec<String>),
+
     /// How long clients send requests [default: 60]
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     time_limit: (Span),
@@ -87,43 +75,6 @@ options! {
     /// The most writes to one key [default: 16]
     #[arg(long, value_name = "N")]
     max_writes_per_key: (u32),
-}
-
-#[derive(Clone, Copy)]
-pub(super) enum Concurrency {
-    Total(u16),
-    PerServer(u16),
-}
-
-impl Options {
-    pub(super) fn workload(&self) -> &str {
-        self.workload.as_deref().unwrap_or("lin-kv")
-    }
-
-    pub(super) fn servers(&self) -> u32 {
-        self.node_count.unwrap_or(5)
-    }
-
-    pub(super) fn clients(&self) -> Option<u32> {
-        self.concurrency.map(|concurrency| match concurrency {
-            Concurrency::Total(clients) => clients.into(),
-            Concurrency::PerServer(clients) => u32::from(clients) * self.servers(),
-        })
-    }
-
-    /// Whether the nemesis kills servers.
-    pub(super) fn has_crashes(&self) -> bool {
-        self.faults().any(|kind| ["crash", "blackout"].contains(&kind))
-    }
-
-    /// The kinds of faults, by the names of `[nemesis]`.
-    pub(super) fn faults(&self) -> impl Iterator<Item = &str> {
-        self.nemesis.iter().flatten().map(|kind| kind.trim()).map(|kind| if kind == "kill" { "crash" } else { kind })
-    }
-
-    pub(super) fn until(&self) -> Span {
-        self.time_limit.unwrap_or(Span::from_secs(60))
-    }
 }
 
 fn positive(text: &str) -> Result<f64, &'static str> {

@@ -1,33 +1,26 @@
 //! The runs of a stage: first its named scenarios, then its sweep.
 
 use super::project::{self, Project};
-use super::track::{Scenario, Stage, Track};
+
 use crate::layout::fact;
 use crate::numbers::count;
-use crate::output::{self, BAD, BOLD, Failure, GOOD, styled};
+use crate::output::{self, BAD, BOLD, GOOD, styled};
 use crate::{Context, Exit, Result, consent, files, programs, progress, run};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Time;
-use faultlab_ops::{Limits, Loaded, Source};
+use faultlab_ops::store::{Scenario, Stage, Store, Track};
 use faultlab_render::text::Dictionary;
-use faultlab_scenario::{AnyScenario, Class, Orders, Problem, RunOptions};
-use faultlab_search::explore::mix::Mix;
+use faultlab_scenario::{AnyScenario, Class, RunOptions};
+
 use faultlab_search::explore::outcome::Outcome;
-use faultlab_search::explore::parallel::cores;
-use faultlab_search::explore::sweep::Sweep;
+
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-
-/// The named scenarios have the first seeds, so a sweep takes others.
-const FIRST_RANDOM_SEED: u64 = 1_000;
-
-/// Each of its classes has faults.
-const MIX: &str = "faults=30,swarm=30,storm=30,zombies=10";
 
 pub(super) struct Checker<'a> {
     pub(super) cx: &'a Context,
     pub(super) track: &'a Track,
-    pub(super) project: &'a Project,
+    pub(super) store: Store<'a>,
     pub(super) words: &'a Dictionary,
     pub(super) shrinks: bool,
 }
@@ -39,7 +32,8 @@ impl<'a> Checker<'a> {
     /// Builds the store.
     pub(super) fn new(cx: &'a Context, track: &'a Track, project: &'a Project, words: &'a Dictionary) -> Result<Self> {
         project.build()?;
-        Ok(Self { cx, track, project, words, shrinks: true })
+        let store = Store { patterns: &cx.patterns, command: &project.run, permit: consent::give };
+        Ok(Self { cx, track, store, words, shrinks: true })
     }
 
     pub(super) fn check(&self, stage: &Stage, seeds: Option<u64>) -> Result {
@@ -64,10 +58,9 @@ impl<'a> Checker<'a> {
     /// Prints a line for each scenario, and notes the result.
     pub(super) fn run_stage(&self, stage: &Stage, seeds: u64) -> Result<Runs> {
         output::result(&format!("{}\n", styled(BOLD, &stage.title(self.words))))?;
-        let named = stage.scenarios.iter().map(|scenario| (scenario, 0..scenario.seeds));
-        let random = (&stage.sweep, crate::sweep::seeds(FIRST_RANDOM_SEED, seeds)?);
+
         let mut passed = Vec::new();
-        for (scenario, seeds) in named.chain([random]) {
+        for (scenario, seeds) in stage.checks(seeds) {
             match self.run_seeds(stage, scenario, seeds, &mut |_| false)? {
                 Ok(outcomes) => passed.extend(outcomes),
                 Err(exit) => return project::note(self.cx, &stage.name, false).map(|()| Err(exit)),
@@ -81,11 +74,11 @@ impl<'a> Checker<'a> {
 
     /// Runs one scenario, and writes its page whatever the verdict.
     pub(super) fn look_at(&self, stage: &Stage, scenario: &Scenario, seeds: Option<u64>) -> Result {
-        let seeds = crate::sweep::seeds(0, seeds.unwrap_or(scenario.seeds))?;
+        let seeds = 0..seeds.unwrap_or(scenario.seeds);
         if let Err(exit) = self.run_seeds(stage, scenario, seeds, &mut |_| false)? {
             return Ok(exit);
         }
-        let plan = self.load(stage, scenario, Class::Written, 0)?.plan();
+        let plan = self.store.load(stage, scenario, Class::Written, 0)?.plan();
         let page = save(self.cx, &*plan, &folder_of(stage), Time::ZERO)?;
         output::result(&fact(&self.words.tr("Page"), &page))?;
         Ok(Exit::Passed)
@@ -100,47 +93,23 @@ impl<'a> Checker<'a> {
         is_enough: &mut dyn FnMut(&Outcome) -> bool,
     ) -> Result<Runs> {
         files::check_results(self.cx, &folder_of(stage), |_| true)?;
-        let loaded = self.load(stage, scenario, Class::Written, 0)?;
-        let is_random = !scenario.tolerates.is_empty();
-        let mix = if is_random { MIX.parse().expect("it is a mix") } else { Mix::only(Class::Written) };
-        let sweep = Sweep { scenario: loaded.scenario(), mix, orders: Orders::default(), jobs: cores() };
-        let mut outcomes = Vec::new();
+
         let bar = progress::spinner();
-        sweep.run(seeds, &|| false, &mut |outcome| {
-            let is_last = outcome.verdict != Verdict::Pass || is_enough(&outcome);
-            outcomes.push(outcome);
-            bar.set_message(format!("{}: {}", scenario.name, count(outcomes.len() as u64, "run")));
-            progress::stop_if(is_last)
+        let mut runs = 0;
+        let outcomes = self.store.run(stage, scenario, seeds, &mut |outcome| {
+            runs += 1;
+            bar.set_message(format!("{}: {}", scenario.name, count(runs, "run")));
+            is_enough(outcome)
         });
         bar.finish_and_clear();
+        let outcomes = outcomes?;
         let Some(failed) = outcomes.last().filter(|outcome| outcome.verdict != Verdict::Pass) else {
             let runs = self.words.fill("runs: {1}", &[&outcomes.len().to_string()]);
             output::result(&format!("  {} {:24}{runs}\n", styled(GOOD, "✓"), scenario.name))?;
             return Ok(Ok(outcomes));
         };
         output::result(&format!("  {} {:24}seed {}\n\n", styled(BAD, "✗"), scenario.name, failed.seed))?;
-        self.tell(stage, &self.load(stage, scenario, failed.class, failed.seed)?).map(Err)
-    }
-
-    /// The paths in the store's command begin at the present folder.
-    pub(super) fn load(&self, stage: &Stage, scenario: &Scenario, class: Class, seed: u64) -> Result<Loaded> {
-        // The user wrote one line of this scenario, so any problem is in that line.
-        let refuse = |problem: &Problem| {
-            let help = format!("correct `run` in {}: {}", project::FILE, problem.help.as_deref().unwrap_or_default());
-            Failure::input(format!("your store cannot be started: {}", problem.message), help)
-        };
-        let text = stage.file(scenario, &self.project.run);
-        let mut source = Source::new(project::FILE, &text);
-        source.class = class;
-        source.seed = Some(seed);
-        let loaded = files::load_source(self.cx, source, &Limits::default()).map_err(|failure| match failure {
-            Failure::Scenario(error) => refuse(error.problems().next().expect("an error has one")),
-            other => other,
-        })?;
-        let program = faultlab_programs::Scenario::of(loaded.scenario()).expect("its pattern is `process`");
-        consent::give(program);
-        program.obstacle(&text).map_or(Ok(()), |problem| Err(refuse(&problem)))?;
-        Ok(loaded)
+        self.tell(stage, &self.store.load(stage, scenario, failed.class, failed.seed)?).map(Err)
     }
 }
 

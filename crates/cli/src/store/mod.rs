@@ -1,28 +1,21 @@
 //! `faultlab store`: the track in which a learner builds a replicated store.
 //!
-//! | file | job |
-//! |---|---|
-//! | `track` | the stages, their scenarios, and their pages in the book |
-//! | `project` | the learner's folder: its settings, its build and its progress |
-//! | `check`, `failure` | the runs of a stage, and how one that fails is told |
-//! | `proof` | the last sweep, and its page |
-//!
-//! The rules by which a run is judged are in `faultlab-programs`, so that `faultlab run` repeats a failure.
+//! The course itself is in `faultlab_ops::store`. Here `project` has the learner's folder, `check` and
+//! `failure` print the runs of a stage, and `proof` prints the last sweep and writes its page.
 
 mod check;
 mod failure;
 mod project;
 mod proof;
-mod track;
 
-use super::layout::{fact, first_hints};
+use super::layout::{fact, first_hints, wrapped};
 use super::numbers::how_many;
 use super::output::{self, BOLD, DIM, Failure, GOOD, styled};
 use super::{Context, Exit};
+use faultlab_ops::store::{Stage, Track, item, prose};
 use faultlab_render::text::{Dictionary, Locale};
 use project::Project;
 use std::path::PathBuf;
-use track::{Stage, Track};
 
 /// Build your own replicated key-value store in ten stages, and have it checked under faults
 ///
@@ -99,7 +92,7 @@ enum Action {
 }
 
 pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
-    let track = Track::read(cx)?;
+    let track = Track::read(cx.book())?;
     let action = arguments.action.as_ref().unwrap_or(&Action::List);
     let project = if matches!(action, Action::Start { .. }) { None } else { Project::here(cx)? };
     let remembered = project.as_ref().map(|project| project.locale).unwrap_or_default();
@@ -118,7 +111,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
         Action::Start { folder, run, build } => {
             project::start(cx, folder, run.as_deref(), build.as_deref(), locale, words)?
         }
-        Action::Show { stage } => choose(stage)?.text(words),
+        Action::Show { stage } => page(choose(stage)?, words),
         Action::Hint { stage, number } => hints(choose(stage)?, usize::from(*number), words),
         Action::Solution { stage } => solution(cx, choose(stage)?),
         Action::Check { stage, scenario, seeds, no_shrink } => {
@@ -150,8 +143,28 @@ fn list(track: &Track, passed: &[String], is_started: bool, words: &Dictionary) 
     format!("{out}\n{}", fact(&words.tr("Next"), &next))
 }
 
+/// The page of a stage for a terminal, without the hints.
+fn page(stage: &Stage, words: &Dictionary) -> String {
+    let mut out = String::new();
+    let mut is_code = false;
+    for line in stage.page.lines().take_while(|line| *line != "## Hints") {
+        if line.starts_with("```") {
+            is_code = !is_code;
+            continue;
+        }
+        out += &match item(line) {
+            _ if is_code => format!("    {line}").trim_end().to_owned(),
+            Some((mark, text)) => format!("{mark} {}", wrapped(&prose(text, words), &" ".repeat(mark.len() + 1))),
+            None if line.starts_with('#') => styled(BOLD, &prose(line.trim_start_matches(['#', ' ']), words)),
+            None => wrapped(&prose(line, words), ""),
+        };
+        out.push('\n');
+    }
+    out + &format!("faultlab store check {0}\nfaultlab store hint {0}\n", stage.name)
+}
+
 fn hints(stage: &Stage, number: usize, words: &Dictionary) -> String {
-    let hints: Vec<String> = stage.hints().into_iter().map(|hint| track::prose(hint, words)).collect();
+    let hints: Vec<String> = stage.hints().into_iter().map(|hint| prose(hint, words)).collect();
     let more = match number < hints.len() {
         true => format!("faultlab store hint {} --number {}", stage.name, number + 1),
         false => format!("faultlab store solution {}", stage.name),
@@ -161,7 +174,8 @@ fn hints(stage: &Stage, number: usize, words: &Dictionary) -> String {
 
 fn solution(cx: &Context, stage: &Stage) -> String {
     let file = |name: &String| {
-        let code = track::carried(cx, &format!("reference/{name}")).expect("a test finds each file of the reference");
+        let code = faultlab_ops::book::file(cx.book(), &format!("store/reference/{name}"))
+            .expect("a test finds each file of the reference");
         format!("{} {}\n\n{code}", styled(DIM, "//"), styled(BOLD, &format!("demos/raft/{name}")))
     };
     stage.solution.iter().map(file).collect::<Vec<_>>().join("\n")

@@ -4,13 +4,13 @@ use crate::files::{self, Batch, Place};
 use crate::layout::fact;
 use crate::output::{self, Failure};
 use crate::{Context, Result, interrupt};
+use faultlab_ops::store::FILE;
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{Problem, ScenarioError};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::process::Command;
 
-pub(super) const FILE: &str = "store.toml";
 const PROGRESS: &str = "progress.txt";
 
 const GO: [(&str, &str); 4] = [

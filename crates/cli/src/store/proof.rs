@@ -7,6 +7,7 @@ use crate::numbers::thousands;
 use crate::output::{self, GOOD, styled};
 use crate::{Exit, Result, files};
 use faultlab_core::engine::Time;
+use faultlab_ops::store::{PROOF_SEEDS, counted};
 use faultlab_render::export::escaped;
 use faultlab_render::text::Dictionary;
 use faultlab_search::explore::outcome::Outcome;
@@ -15,16 +16,6 @@ use std::path::Path;
 
 const FOLDER: &str = "out/store/proof";
 const PAGE: &str = "index.html";
-
-/// Beyond those of any stage's sweep.
-const FIRST_SEED: u64 = 1_000_000;
-
-/// The kinds of faults that count as crashes and partitions.
-const COUNTED: [&str; 3] = ["crash", "kill", "partition"];
-
-fn counted(outcome: &Outcome) -> u64 {
-    COUNTED.iter().filter_map(|kind| outcome.troubles.get(*kind)).sum()
-}
 
 pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let Checker { track, words, .. } = *checker;
@@ -53,14 +44,14 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
         survived += counted(outcome);
         survived >= wanted
     };
-    let runs = match checker.run_seeds(stage, &stage.sweep, FIRST_SEED..i64::MAX as u64, &mut is_enough)? {
+    let runs = match checker.run_seeds(stage, &stage.sweep, PROOF_SEEDS, &mut is_enough)? {
         Ok(runs) => runs,
         Err(exit) => return Ok(exit),
     };
     let hardest = runs.iter().max_by_key(|outcome| counted(outcome)).expect("at least one fault was wanted");
     save(
         checker.cx,
-        &*checker.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(),
+        &*checker.store.load(stage, &stage.sweep, hardest.class, hardest.seed)?.plan(),
         Path::new(FOLDER),
         Time::ZERO,
     )?;

@@ -187,13 +187,20 @@ fn key(english: &str) -> String {
 
 /// Markdown on one line, without strong emphasis, escapes and the addresses of links.
 fn without_markup(markdown: &str) -> String {
-    let mut text = markdown.split_whitespace().collect::<Vec<_>>().join(" ").replace("**", "");
+    without_links(markdown.split_whitespace().collect::<Vec<_>>().join(" ").replace("**", ""))
+        .replace("\\*", "*")
+        .replace("\\[", "[")
+        .replace("\\]", "]")
+}
+
+/// Markdown with only the labels of its links.
+pub fn without_links(mut text: String) -> String {
     while let Some((before, rest)) = text.split_once("](") {
         let (before, label) = before.rsplit_once('[').unwrap_or(("", before));
         let after = rest.split_once(')').map_or("", |(_, after)| after);
         text = format!("{before}{label}{after}");
     }
-    text.replace("\\*", "*").replace("\\[", "[").replace("\\]", "]")
+    text
 }
 
 #[cfg(test)]

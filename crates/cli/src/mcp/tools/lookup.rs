@@ -1,7 +1,6 @@
 //! `search`, `explain` and `diagnose`: what the program knows without a run.
 
 use super::Call;
-use crate::explain::search::Kind;
 use crate::files::{self, carried};
 use crate::layout::fact;
 use crate::mcp::answer::Answer;
@@ -9,6 +8,7 @@ use crate::mcp::input::typed;
 use crate::mcp::source::{self, link_to};
 use crate::{Result, explain, text};
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_ops::book::search::Kind;
 use std::fmt::Write as _;
 use std::path::Path;
 

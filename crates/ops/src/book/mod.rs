@@ -1,81 +1,83 @@
 //! The book's catalogue, as far as `faultlab explain` needs it: which page or symptom a name means.
 
-use faultlab_render::text::Dictionary;
+pub mod search;
+
+use faultlab_render::text::{Dictionary, without_links};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// What `explain` shows of a `page.toml`. The book's generator checks these files.
 #[derive(Default, Deserialize, Serialize)]
 #[serde(default)]
-pub(super) struct Page {
-    pub(super) id: String,
-    pub(super) name: String,
-    pub(super) zh: String,
-    pub(super) summary: String,
+pub struct Page {
+    pub id: String,
+    pub name: String,
+    pub zh: String,
+    pub summary: String,
     /// The first paragraph of the summary in `page.md`, or of the page if it has none.
-    pub(super) definition: String,
-    pub(super) aliases: Vec<String>,
-    pub(super) patterns: Vec<String>,
-    pub(super) lessons: Vec<String>,
-    pub(super) practice: Vec<Practice>,
-    pub(super) cause: Vec<Cause>,
-    pub(super) term: Vec<Term>,
-    pub(super) relation: Vec<Relation>,
+    pub definition: String,
+    pub aliases: Vec<String>,
+    pub patterns: Vec<String>,
+    pub lessons: Vec<String>,
+    pub practice: Vec<Practice>,
+    pub cause: Vec<Cause>,
+    pub term: Vec<Term>,
+    pub relation: Vec<Relation>,
     /// The scenario that the page shows failing.
-    pub(super) scenario: Option<String>,
+    pub scenario: Option<String>,
 }
 
 #[derive(Deserialize, Serialize)]
-pub(super) struct Practice {
+pub struct Practice {
     #[serde(rename = "do")]
-    pub(super) advice: String,
+    pub advice: String,
 }
 
 #[derive(Deserialize, Serialize)]
-pub(super) struct Cause {
-    pub(super) symptom: String,
-    pub(super) cause: String,
-    pub(super) tell: String,
-    pub(super) cure: String,
-    pub(super) fails: String,
+pub struct Cause {
+    pub symptom: String,
+    pub cause: String,
+    pub tell: String,
+    pub cure: String,
+    pub fails: String,
 }
 
 #[derive(Deserialize, Serialize)]
-pub(super) struct Term {
-    pub(super) name: String,
+pub struct Term {
+    pub name: String,
     #[serde(default, skip_serializing)]
     zh: Option<String>,
-    pub(super) meaning: String,
+    pub meaning: String,
 }
 
 #[derive(Deserialize, Serialize)]
-pub(super) struct Relation {
-    pub(super) page: String,
+pub struct Relation {
+    pub page: String,
 }
 
 #[derive(Deserialize)]
-pub(super) struct Group {
-    pub(super) name: String,
-    pub(super) pages: Vec<String>,
+pub struct Group {
+    pub name: String,
+    pub pages: Vec<String>,
 }
 
 /// `catalogue.toml` and the pages. It is empty in a program that carries no book.
 #[derive(Default, Deserialize)]
-pub(super) struct Book {
+pub struct Book {
     #[serde(rename = "group")]
-    pub(super) groups: Vec<Group>,
+    pub groups: Vec<Group>,
     /// By id: what an operator says, and then other words for it.
-    pub(super) symptoms: BTreeMap<String, Vec<String>>,
+    pub symptoms: BTreeMap<String, Vec<String>>,
     #[serde(skip)]
-    pub(super) pages: Vec<Page>,
+    pub pages: Vec<Page>,
     /// Translates into the reader's language. The pages stay in English, as JSON shows them.
     #[serde(skip)]
-    pub(super) dictionary: Dictionary,
+    pub dictionary: Dictionary,
 }
 
 /// What a name can mean.
 #[derive(Clone, Copy)]
-pub(super) enum Entry<'b> {
+pub enum Entry<'b> {
     Page(&'b Page),
     Symptom(&'b str),
 }
@@ -110,7 +112,7 @@ impl Page {
     }
 
     /// The term of the glossary that has this name.
-    pub(super) fn term(&self, name: &str) -> Option<&Term> {
+    pub fn term(&self, name: &str) -> Option<&Term> {
         // A page's Chinese name may be that of a term too, and then means the page.
         self.term.iter().find(|term| {
             (name.is_ascii() || name != self.zh.to_lowercase()) && term.names().any(|own| words(own) == words(name))
@@ -119,19 +121,19 @@ impl Page {
 }
 
 impl Book {
-    pub(super) fn read(files: &[(String, &str)]) -> Self {
+    pub fn read(files: &[(String, &str)]) -> Self {
         let book: Self = file(files, "catalogue.toml").and_then(|text| toml::from_str(text).ok()).unwrap_or_default();
         let pages = book.groups.iter().flat_map(|group| &group.pages).filter_map(|id| Page::read(files, id)).collect();
         Self { pages, ..book }
     }
 
     /// Markdown as one line in the reader's language.
-    pub(super) fn tr(&self, markdown: &str) -> String {
+    pub fn tr(&self, markdown: &str) -> String {
         self.dictionary.tr(&plain(markdown))
     }
 
     /// Every name of a page or a symptom, with what it means.
-    pub(super) fn names(&self) -> impl Iterator<Item = (&str, Entry<'_>)> {
+    pub fn names(&self) -> impl Iterator<Item = (&str, Entry<'_>)> {
         let pages = self.pages.iter().flat_map(|page| page.names().map(move |name| (name, Entry::Page(page))));
         let symptoms = self
             .symptoms
@@ -145,13 +147,13 @@ impl Book {
     }
 
     /// What has exactly this name, in any spelling: `Rate-Limits` is `rate limit`.
-    pub(super) fn named(&self, name: &str) -> Option<Entry<'_>> {
+    pub fn named(&self, name: &str) -> Option<Entry<'_>> {
         let wanted = words(name).concat();
         self.names().find(|(known, _)| !wanted.is_empty() && words(known).concat() == wanted).map(|(_, entry)| entry)
     }
 
     /// What has the most of these words in one of its names, and at least half of them.
-    pub(super) fn search(&self, text: &str) -> Vec<Entry<'_>> {
+    pub fn search(&self, text: &str) -> Vec<Entry<'_>> {
         let wanted = words(text);
         let shared = |name: &str| {
             let known = words(name);
@@ -171,7 +173,7 @@ impl Book {
 }
 
 impl<'b> Entry<'b> {
-    pub(super) fn id(self) -> &'b str {
+    pub fn id(self) -> &'b str {
         match self {
             Self::Page(page) => &page.id,
             Self::Symptom(id) => id,
@@ -179,12 +181,13 @@ impl<'b> Entry<'b> {
     }
 }
 
-fn file<'f>(files: &[(String, &'f str)], name: &str) -> Option<&'f str> {
+/// The text of one of these files.
+pub fn file<'f>(files: &[(String, &'f str)], name: &str) -> Option<&'f str> {
     files.iter().find(|(known, _)| known == name).map(|(_, text)| *text)
 }
 
 /// The words that matter, in lower case and without their endings.
-pub(super) fn words(text: &str) -> Vec<String> {
+fn words(text: &str) -> Vec<String> {
     const FILLERS: [&str; 12] = ["a", "an", "and", "are", "is", "my", "of", "our", "the", "to", "was", "were"];
     let stem = |word: &str| {
         let word = word.strip_suffix("ies").map_or(word.to_owned(), |stem| format!("{stem}y"));
@@ -197,13 +200,9 @@ pub(super) fn words(text: &str) -> Vec<String> {
 }
 
 /// Markdown as one line for a terminal: without emphasis, addresses, and sentences whose numbers only the book's build knows.
-pub(crate) fn plain(markdown: &str) -> String {
+pub fn plain(markdown: &str) -> String {
     let line = markdown.replace('\n', " ").replace("**", "");
-    let mut text: String = line.split_inclusive(". ").filter(|sentence| !sentence.contains("{{")).collect();
-    while let Some((before, rest)) = text.split_once("](") {
-        let (before, label) = before.rsplit_once('[').unwrap_or(("", before));
-        let after = rest.split_once(')').map_or("", |(_, after)| after);
-        text = format!("{before}{label}{after}");
-    }
-    text.trim().into()
+    let text: String = line.split_inclusive(". ").filter(|sentence| !sentence.contains("{{")).collect();
+
+    without_links(text).trim().into()
 }

@@ -2,10 +2,8 @@
 //!
 //! In these pages each paragraph and each item of a list is one line.
 
-use crate::explain::plain;
-use crate::layout::wrapped;
-use crate::output::{BOLD, Failure, styled};
-use crate::{Context, Result};
+use crate::book::plain;
+use crate::{Error, Result};
 use faultlab_core::engine::Span;
 use faultlab_render::text::Dictionary;
 use faultlab_scenario::help_for;
@@ -17,114 +15,98 @@ const SETTLE: Span = Span::from_secs(3);
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Track {
+pub struct Track {
     #[serde(rename = "stage")]
-    pub(super) stages: Vec<Stage>,
+    pub stages: Vec<Stage>,
+    #[serde(skip)]
+    mistakes: &'static str,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Stage {
-    pub(super) name: String,
+pub struct Stage {
+    pub name: String,
     #[serde(skip)]
-    page: &'static str,
+    pub page: &'static str,
     /// The stage whose rules it has, if it has none of its own.
     rules: Option<String>,
     /// Files of the reference.
-    pub(super) solution: Vec<String>,
+    pub solution: Vec<String>,
     #[serde(rename = "scenario")]
-    pub(super) scenarios: Vec<Scenario>,
-    pub(super) sweep: Scenario,
+    pub scenarios: Vec<Scenario>,
+    pub sweep: Scenario,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Scenario {
-    pub(super) name: String,
-    pub(super) servers: u32,
-    pub(super) seeds: u64,
+pub struct Scenario {
+    pub name: String,
+    pub servers: u32,
+    pub seeds: u64,
     /// When clients and faults stop.
     until: Span,
     /// The kinds of random faults. Only a sweep has any.
     #[serde(default)]
-    pub(super) tolerates: Vec<String>,
+    pub tolerates: Vec<String>,
     /// Further tables of its file, such as `fault` and `disk`.
     #[serde(default)]
     with: Table,
 }
 
-/// A file of the track, or of the reference.
-pub(super) fn carried(cx: &Context, name: &str) -> Option<&'static str> {
-    let mut files = cx.book().iter();
-    files.find(|(path, _)| path.strip_prefix("store/") == Some(name)).map(|(_, text)| *text)
-}
-
 impl Track {
-    pub(super) fn read(cx: &Context) -> Result<Self> {
-        let missing = || Failure::input("this program does not have the track", "use the command `faultlab` itself");
+    /// Reads the track from the files of the book.
+    pub fn read(book: &[(String, &'static str)]) -> Result<Self> {
+        let carried = |name: &str| crate::book::file(book, &format!("store/{name}"));
+        let missing = || Error::input("this program does not have the track", "use the command `faultlab` itself");
         let mut track: Self =
-            toml::from_str(carried(cx, "stages.toml").ok_or_else(missing)?).expect("a test runs each stage");
+            toml::from_str(carried("stages.toml").ok_or_else(missing)?).expect("a test runs each stage");
         for stage in &mut track.stages {
-            stage.page = carried(cx, &format!("{}.md", stage.name)).expect("a test shows each stage");
+            stage.page = carried(&format!("{}.md", stage.name)).expect("a test shows each stage");
         }
+        track.mistakes = carried("mistakes.md").unwrap_or_default();
         Ok(track)
     }
 
-    pub(super) fn next(&self, passed: &[String]) -> Option<&Stage> {
+    /// The paragraphs below the name of a mistake: what it is, and what to do.
+    pub fn advice(&self, mistake: &str, words: &Dictionary) -> Vec<String> {
+        section(self.mistakes, &format!("### `{mistake}`")).map(|line| prose(line, words)).collect()
+    }
+
+    pub fn next(&self, passed: &[String]) -> Option<&Stage> {
         self.stages.iter().find(|stage| !passed.contains(&stage.name))
     }
 
-    pub(super) fn last(&self) -> &Stage {
+    pub fn last(&self) -> &Stage {
         self.stages.last().expect("the track has stages")
     }
 
     /// The stage with this name or number; without one, the next.
-    pub(super) fn choose(&self, asked: Option<&str>, passed: &[String]) -> Result<&Stage> {
+    pub fn choose(&self, asked: Option<&str>, passed: &[String]) -> Result<&Stage> {
         let Some(asked) = asked else { return Ok(self.next(passed).unwrap_or(self.last())) };
         let numbered = asked.parse::<usize>().ok().and_then(|number| self.stages.get(number.checked_sub(1)?));
         numbered.or(self.stages.iter().find(|stage| stage.name == asked)).ok_or_else(|| {
             let help = help_for("stages", asked, self.stages.iter().map(|stage| stage.name.as_str()));
-            Failure::input(format!("there is no stage `{asked}`"), help)
+            Error::input(format!("there is no stage `{asked}`"), help)
         })
     }
 }
 
 impl Stage {
-    pub(super) fn title(&self, words: &Dictionary) -> String {
+    pub fn title(&self, words: &Dictionary) -> String {
         prose(self.page.lines().next().unwrap_or_default().trim_start_matches("# "), words)
     }
 
-    pub(super) fn hints(&self) -> Vec<&'static str> {
+    pub fn hints(&self) -> Vec<&'static str> {
         section(self.page, "## Hints").filter_map(|line| Some(item(line)?.1)).collect()
     }
 
-    /// Its page for a terminal, without the hints.
-    pub(super) fn text(&self, words: &Dictionary) -> String {
-        let mut out = String::new();
-        let mut is_code = false;
-        for line in self.page.lines().take_while(|line| *line != "## Hints") {
-            if line.starts_with("```") {
-                is_code = !is_code;
-                continue;
-            }
-            out += &match item(line) {
-                _ if is_code => format!("    {line}").trim_end().to_owned(),
-                Some((mark, text)) => format!("{mark} {}", wrapped(&prose(text, words), &" ".repeat(mark.len() + 1))),
-                None if line.starts_with('#') => styled(BOLD, &prose(line.trim_start_matches(['#', ' ']), words)),
-                None => wrapped(&prose(line, words), ""),
-            };
-            out.push('\n');
-        }
-        out + &format!("faultlab store check {0}\nfaultlab store hint {0}\n", self.name)
-    }
-
-    pub(super) fn scenario(&self, name: &str) -> Result<&Scenario> {
+    pub fn scenario(&self, name: &str) -> Result<&Scenario> {
         self.scenarios.iter().find(|scenario| scenario.name == name).ok_or_else(|| {
             let help = match name == self.sweep.name {
                 true => "the random faults come last in each check: leave out --scenario, and choose --seeds".into(),
                 false => help_for("scenarios", name, self.scenarios.iter().map(|scenario| scenario.name.as_str())),
             };
-            Failure::input(format!("the stage `{}` has no scenario `{name}`", self.name), help)
+            Error::input(format!("the stage `{}` has no scenario `{name}`", self.name), help)
         })
     }
 
@@ -167,12 +149,6 @@ impl Stage {
     }
 }
 
-/// The paragraphs below the name of a mistake: what it is, and what to do.
-pub(super) fn advice(cx: &Context, mistake: &str, words: &Dictionary) -> Vec<String> {
-    let heading = format!("### `{mistake}`");
-    section(carried(cx, "mistakes.md").unwrap_or_default(), &heading).map(|line| prose(line, words)).collect()
-}
-
 /// The lines between this heading and the next that are not empty.
 fn section(page: &'static str, heading: &str) -> impl Iterator<Item = &'static str> {
     let below = page.lines().skip_while(move |line| *line != heading).skip(1);
@@ -180,12 +156,12 @@ fn section(page: &'static str, heading: &str) -> impl Iterator<Item = &'static s
 }
 
 /// The mark and the text of an item of a list.
-fn item(line: &str) -> Option<(&str, &str)> {
+pub fn item(line: &str) -> Option<(&str, &str)> {
     let is_mark = |mark: &str| mark == "-" || mark.strip_suffix('.').is_some_and(|it| it.parse::<u8>().is_ok());
     line.split_once(' ').filter(|(mark, _)| is_mark(mark))
 }
 
 /// A line of Markdown in the reader's language.
-pub(super) fn prose(line: &str, words: &Dictionary) -> String {
+pub fn prose(line: &str, words: &Dictionary) -> String {
     words.tr(&plain(line))
 }

@@ -1,13 +1,12 @@
 //! From Maelstrom's options to a scenario.
 
-use super::Arguments;
-use super::levels::Level;
-use super::options::Options;
+use super::{Level, Options};
+use crate::judge::our_level;
+use crate::{Error, Result};
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_ops::judge::our_level;
 use faultlab_programs::Kind;
 use faultlab_scenario::Document;
-use std::path::Path;
+
 use toml::{Table, Value};
 
 /// The quiet time before the last reads, and the time in which the last requests end or time out.
@@ -16,6 +15,13 @@ const TAIL: Span = Span::from_secs(6);
 
 /// How many keys Maelstrom uses at a time.
 const KEYS: u32 = 10;
+
+/// The user's program.
+pub struct Program<'a> {
+    pub command: Vec<String>,
+    /// Where its time comes from, unless it is simulated.
+    pub time: Option<&'a str>,
+}
 
 /// A table of the entries that have a value.
 fn table<const N: usize>(entries: [(&str, Option<Value>); N]) -> Table {
@@ -26,7 +32,14 @@ fn text(value: impl ToString) -> Option<Value> {
     Some(value.to_string().into())
 }
 
-pub(super) fn of(arguments: &Arguments, level: Option<&Level>, options: &Options, seed: u64) -> Document {
+/// The scenario in which a program runs with these options.
+pub fn scenario(program: &Program, level: Option<&Level>, options: &Options, seed: u64) -> Result<Document> {
+    if options.servers() == 1 && options.faults().any(|kind| kind == "partition") {
+        return Err(Error::input(
+            "one server cannot be partitioned",
+            "raise --node-count, or leave out `--nemesis partition`",
+        ));
+    }
     let name = options.workload();
     let kind: Kind = Value::from(name).try_into().expect("the option takes only workloads");
     let title = level.map_or(format!("The workload {name}"), |level| format!("Gossip Glomers {}: {name}", level.name));
@@ -34,28 +47,24 @@ pub(super) fn of(arguments: &Arguments, level: Option<&Level>, options: &Options
     expect.extend(level.iter().flat_map(|level| level.bounds).map(|(name, bound)| ((*name).into(), (*bound).into())));
     // Reading a whole log takes many polls.
     let tail = if kind == Kind::Kafka { TAIL.times(4) } else { TAIL };
-    Document(table([
+    Ok(Document(table([
         ("title", text(title)),
         ("pattern", text("process")),
         ("seed", Some((seed as i64).into())),
         ("duration", text(options.until() + if kind.has_last_reads() { FINISH + tail } else { tail })),
-        ("config", Some(config(arguments, options).into())),
+        ("config", Some(config(program, options).into())),
         ("workload", Some(workload(kind, options).into())),
         ("network", Some(table([("latency", latency(options))]).into())),
         ("nemesis", nemesis(options).map(Value::from)),
         ("expect", Some(expect.into())),
-    ]))
+    ])))
 }
 
-fn config(arguments: &Arguments, options: &Options) -> Table {
-    let Arguments { bin, args, time, .. } = arguments;
-    // For Maelstrom, `--bin node.py` is a file here and no name in PATH.
-    let is_here = !bin.contains(std::path::is_separator) && Path::new(bin).is_file();
-    let program = if is_here { format!("./{bin}") } else { bin.clone() };
+fn config(program: &Program, options: &Options) -> Table {
     table([
-        ("command", Some([&[program], &args[..]].concat().into())),
+        ("command", Some(program.command.clone().into())),
         ("nodes", Some(options.servers().into())),
-        ("time", time.as_deref().or((!faultlab_ptrace::CAN_SIMULATE).then_some("real")).and_then(text)),
+        ("time", program.time.and_then(text)),
         ("topology", options.topology.as_ref().and_then(text)),
     ])
 }
@@ -107,7 +116,7 @@ fn latency(options: &Options) -> Option<Value> {
 
 /// One fault at a time. The first begins in the first half of the workload, so that no seed passes for lack of a fault.
 fn nemesis(options: &Options) -> Option<Table> {
-    let mut kinds: Vec<&str> = options.faults().filter(|kind| *kind != "partition" || options.servers() > 1).collect();
+    let mut kinds: Vec<&str> = options.faults().collect();
     if options.servers() >= 4
         && let Some(place) = kinds.iter().position(|kind| *kind == "partition")
     {

@@ -3,18 +3,17 @@
 //! A word counts more if few entries have it, and more in a name than in a description. Chinese has no spaces, so its words are all
 //! pairs of neighbouring characters.
 
-use super::book::{Book, Entry, plain, words};
+use super::{Book, Entry, plain, words};
 
-use crate::layout::one_line;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_render::text::Dictionary;
+use faultlab_render::text::{Dictionary, one_line};
 use faultlab_report::words::clip;
 use faultlab_scenario::{AnyPattern, Catalogue, SettingInfo};
 use std::cmp::Reverse;
 
 /// What was found.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub enum Kind {
     Page,
     Symptom,
     Scenario,
@@ -22,15 +21,15 @@ pub(crate) enum Kind {
 }
 
 /// Something that a search can find.
-pub(crate) struct Found {
-    pub(crate) kind: Kind,
+pub struct Found {
+    pub kind: Kind,
     /// The name that commands or files know it by.
-    pub(crate) name: String,
-    pub(crate) about: String,
+    pub name: String,
+    pub about: String,
     /// The scenarios that show it.
-    pub(crate) scenarios: Vec<String>,
+    pub scenarios: Vec<String>,
     /// The patterns of the simulator that a page or a setting belongs to.
-    pub(crate) patterns: Vec<String>,
+    pub patterns: Vec<String>,
     /// The words of each of its names.
     names: Vec<Vec<String>>,
     text: Vec<String>,
@@ -47,14 +46,14 @@ const VAGUE: [&str; 2] = ["too", "many"];
 const IN_A_NAME: u32 = 3;
 
 /// All that can be found.
-pub(crate) struct Index {
+pub struct Index {
     book: Book,
     entries: Vec<Found>,
 }
 
 impl Index {
     /// Indexes the files of the book's catalogue, some scenario files, and the settings of patterns.
-    pub(crate) fn new<'s>(
+    pub fn new<'s>(
         book: &[(String, &str)],
         chinese: &Dictionary,
         scenarios: impl Iterator<Item = &'s (String, &'s str)>,
@@ -68,7 +67,7 @@ impl Index {
     }
 
     /// Everything that shares a word with the question, the best first.
-    pub(crate) fn search(&self, question: &str) -> Vec<&Found> {
+    pub fn search(&self, question: &str) -> Vec<&Found> {
         let mut wanted = subject(question);
         let found = self.ranked(&wanted);
         if !question.contains(is_chinese) {
@@ -83,7 +82,7 @@ impl Index {
     }
 
     /// The symptom that a description is about, if one is close enough. A word or two in common are no match.
-    pub(crate) fn symptom(&self, description: &str) -> Option<&Found> {
+    pub fn symptom(&self, description: &str) -> Option<&Found> {
         let wanted = subject(description);
         let fits = |found: &&Found| {
             let is_shared = |word: &&String| found.weight(word, &wanted) > 0 && !VAGUE.contains(&word.as_str());
@@ -107,12 +106,12 @@ impl Index {
     }
 
     /// Every symptom, in the order of their names.
-    pub(crate) fn symptoms(&self) -> impl Iterator<Item = &Found> {
+    pub fn symptoms(&self) -> impl Iterator<Item = &Found> {
         self.entries.iter().filter(|found| found.kind == Kind::Symptom)
     }
 
     /// The causes of a symptom: what each is, how to tell it, how to cure it, its page, and a scenario that shows it.
-    pub(crate) fn causes(&self, symptom: &str) -> Vec<[String; 5]> {
+    pub fn causes(&self, symptom: &str) -> Vec<[String; 5]> {
         let mut causes = Vec::new();
         for page in &self.book.pages {
             for cause in page.cause.iter().filter(|cause| cause.symptom == symptom) {
@@ -159,7 +158,7 @@ impl Found {
     }
 
     /// Whether a question has all words of one of its names.
-    pub(super) fn is_named_in(&self, question: &str) -> bool {
+    pub fn is_named_in(&self, question: &str) -> bool {
         let words = terms(question);
         self.names.iter().any(|name| name.iter().all(|word| words.contains(word)))
     }
@@ -237,7 +236,7 @@ fn of_settings(pattern: &dyn AnyPattern) -> Vec<Found> {
     index
 }
 
-pub(super) fn is_chinese(letter: char) -> bool {
+pub fn is_chinese(letter: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&letter)
 }
 
@@ -249,24 +248,4 @@ fn terms(text: &str) -> Vec<String> {
         terms.extend(letters.windows(letters.len().min(2)).map(|pair| pair.iter().collect::<String>()));
     }
     terms
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_message_finds_its_symptom_or_none() {
-        for (message, name) in [
-            ("502 Bad Gateway during a deployment", Some("deploy-errors")),
-            ("HikariPool-1 - Connection is not available, request timed out after 30000ms", Some("pool-timeout")),
-            ("upstream connect error or disconnect/reset before headers", Some("connection-reset")),
-            ("FATAL: sorry, too many clients already", Some("scaling-hurts")),
-            ("too many open files", None),
-            ("429 Too Many Requests", None),
-            ("x509: certificate has expired", None),
-        ] {
-            assert_eq!(symptom(message).map(|found| &*found.name), name, "{message}");
-        }
-    }
 }
