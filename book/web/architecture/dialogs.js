@@ -10,7 +10,7 @@ import { reasons } from './dom.js';
 import { keysOf } from './system.js';
 
 /** @import { Simulator } from '../simulator/client.js' */
-/** @import { Capacity, Limit, Source } from '../simulator/types.js' */
+/** @import { Capacity, Objective, Recovery, Source } from '../simulator/types.js' */
 
 /** A run begins to play so long before its fault, in nanoseconds. */
 const LEAD = 1e9;
@@ -60,10 +60,10 @@ const rate = (millihertz) => `${millihertz / 1000}/s`;
 
 /** @param {Capacity} found */
 function limits({ without_faults: healthy, with_faults: faulty, recovery, notes }) {
-  const ofObjective = (/** @type {Limit} */ { result, holds, limit_text: text }) => ({
+  const ofObjective = (/** @type {Objective} */ { result, holds, limit_text: text }) => ({
     limit: holds === 'above' ? t`at least ${text}` : t`up to ${text}`, always: t`every rate that was tried`, never: t`no rate meets the objective`, unknown: t`unknown`,
   })[result];
-  const ofRecovery = (/** @type {Limit} */ { result, limit_text: text }) => ({
+  const ofRecovery = (/** @type {Recovery} */ { result, limit_text: text }) => ({
     limit: t`the load must fall to ${text}`, always: t`it recovers by itself`, never: t`it does not recover in time`, unknown: t`unknown`,
   })[result];
   return [
@@ -80,7 +80,7 @@ function explanation(text) {
   return cause === text ? text.split(/(?<=\.) /).map((sentence) => recognised('narration of impact', sentence)).join(' ') : cause;
 }
 
-/** @param {string} title @param {string} answer @param {Limit} limit */
+/** @param {string} title @param {string} answer @param {(Objective | Recovery) & Partial<Objective & Recovery>} limit */
 function section(title, answer, { interval, seeds, causes = [], caveats = [], relief, warnings = [], refused, cut_short_at: cutShort, overload }) {
   const lines = [
     interval && seeds.length > 1 && t`${seeds.filter(({ limit }) => limit !== null).length} of ${seeds.length} seeds found a limit: ${rate(interval[0])} to ${rate(interval[1])}.`,

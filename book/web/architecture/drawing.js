@@ -3,7 +3,7 @@ import { html, set, svg } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { refill, showOnce } from './dom.js';
 import { BOX, curve, layOut } from './layout.js';
-import { cell, counted, greatest, leadingPart, levelOf, outcome, partOf } from './losses.js';
+import { counted, greatest, levelOf, outcome, partOf } from './losses.js';
 import { USERS } from './system.js';
 
 /**
@@ -173,13 +173,13 @@ export class Drawing {
     const plain = excuse || { users: String(rate), queue: t`queue`, service: instances === 1 ? t`1 instance` : t`${instances} instances` }[kind];
     const chip = (/** @type {string} */ text, /** @type {Loss} */ cost) => {
       // A box has no room for the name of the endpoint's service. Its title and its row have that.
-      const part = leadingPart(cost)?.name.replace(/^.*\//, '/');
+      const part = cost.leading_part?.name.replace(/^.*\//, '/');
       return html('span', { 'data-level': levelOf(cost) }, part ? t`${text} of ${part}` : text);
     };
-    const hasPart = [one, all].some((cost) => cost && leadingPart(cost));
+    const hasPart = [one, all].some((cost) => cost && cost.leading_part);
     showOnce(box, [plain, instances, one, all, isSinglePoint], () => [
       html('b', {}, nameOf(name), ...(loss && instances > 1 ? [' ', html('small', {}, `×${instances}`)] : [])), ' ',
-      html('span', { class: hasPart ? 'costs has-part' : 'costs' }, ...(one ? [chip(cell(one), one), ' '] : []), ...(all && !(one && hasPart) ? [chip(t`all ${cell(all)}`, all)] : []), loss ? '' : plain),
+      html('span', { class: hasPart ? 'costs has-part' : 'costs' }, ...(one ? [chip(one.share_text, one), ' '] : []), ...(all && !(one && hasPart) ? [chip(t`all ${all.share_text}`, all)] : []), loss ? '' : plain),
       ...(isSinglePoint ? [html('i', { class: 'flag', role: 'img', 'aria-label': t`single point of failure`, title: t`single point of failure` })] : []),
       html('i', { class: 'port', title: t`Drag to connect` }),
     ]);

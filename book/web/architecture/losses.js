@@ -1,4 +1,4 @@
-// The results of `impact` in words and colours. `crates/cli/src/impact/words.rs` does the same for the command.
+// The results of `impact` as the page's translated sentences and colours. Their numbers arrive as text.
 import { t } from '../shell/language.js';
 
 /**
@@ -12,26 +12,14 @@ export const FAULTS = { slow: t`slow`, errors: t`errors`, crash: t`crash`, 'cut 
 /** The events that count like the fault of a row. */
 const LONG_ABSENCES = ['failover', 'silent failover', 'long crash'];
 
-/** Rounds up, so that a loss is never shown as none. @param {number} ppm */
-export function percent(ppm) {
-  const tenths = Math.ceil(ppm / 1000);
-  if (tenths === 0) return '0';
-  return tenths < 100 ? `${(tenths / 10).toFixed(1)}%` : `${Math.floor((tenths + 5) / 10)}%`;
-}
-
-/** @param {Loss} loss */
-export const cell = (loss) => (loss.recovers === null ? '?' : `${loss.guessed.length > 0 ? '~' : ''}${percent(loss.share_ppm)}`);
-
-/** The endpoint or queue whose share is that of a loss, if it is not the share of all requests. @param {Loss} loss */
-export const leadingPart = (loss) => loss.parts.find(({ share_ppm }) => share_ppm === loss.share_ppm && share_ppm > loss.share_of_all_ppm);
-
 /** The loss of all requests together, or of one endpoint or queue. @param {Loss} loss @param {string} [name] @returns {Loss} */
 export function lossOf(loss, name) {
-  const share = name === undefined ? loss.share_of_all_ppm : new Map(Object.entries(loss.shares_ppm)).get(name);
-  return { ...loss, share_ppm: share ?? 0 };
+  if (name === undefined) return { ...loss, share_ppm: loss.share_of_all_ppm, share_text: loss.share_of_all_text };
+  if (!Object.hasOwn(loss.shares_ppm, name)) return { ...loss, share_ppm: 0, share_text: loss.recovers === null ? loss.share_text : '0' };
+  return { ...loss, share_ppm: loss.shares_ppm[name], share_text: loss.shares_text[name] };
 }
 
-/** The limits are where `percent` begins to show 50% and 5.0%. @param {Loss} loss @returns {Level} */
+/** The limits are where a share begins to read 50% and 5.0%. @param {Loss} loss @returns {Level} */
 export function levelOf({ share_ppm: share, recovers }) {
   if (recovers === false || share > 494_000) return 'high';
   if (recovers === null) return 'unknown';
@@ -80,9 +68,9 @@ export function happening({ target, kind, assumed }, fault) {
 /** Such as `37% of the requests are lost`. @param {Loss} loss */
 export function outcome(loss) {
   if (loss.recovers === null) return t`the loss is unknown`;
-  const part = leadingPart(loss);
-  let lost = loss.share_ppm > 0 ? t`${cell(loss)} of the requests are lost` : t`nothing is lost`;
-  if (part) lost = part.queue ? t`${cell(loss)} of the messages in ${part.name} are lost` : t`${cell(loss)} of the requests to ${part.name} are lost (${percent(loss.share_of_all_ppm)} of all)`;
+  const part = loss.leading_part;
+  let lost = loss.share_ppm > 0 ? t`${loss.share_text} of the requests are lost` : t`nothing is lost`;
+  if (part) lost = part.queue ? t`${loss.share_text} of the messages in ${part.name} are lost` : t`${loss.share_text} of the requests to ${part.name} are lost (${loss.share_of_all_text} of all)`;
   return loss.recovers ? lost : t`${lost}, and the system does not recover`;
 }
 
@@ -97,6 +85,6 @@ export function effects(row, { result, remains, harm }) {
   if (remains) lines.push(t`But if ${happening(row, remains.fault)}, ${outcome(remains.result)}.`);
   if (!harm) return lines;
   const { before, result: after } = harm;
-  const change = after.share_ppm > before.share_ppm * 1.05 ? t`It was ${cell(before)} before.` : t`That is ${after.lost} requests in place of ${before.lost}.`;
+  const change = after.share_ppm > before.share_ppm * 1.05 ? t`It was ${before.share_text} before.` : t`That is ${after.lost} requests in place of ${before.lost}.`;
   return [...lines, t`It has a price: if ${happening(harm, harm.fault)}, ${outcome(after)}.`, change];
 }

@@ -5,7 +5,7 @@ import { button, html, set, withCode } from '../shell/explorer.js';
 import { recognised, t, translated } from '../shell/language.js';
 import { arrange, showOnce } from './dom.js';
 import { put } from './edits.js';
-import { FAULTS, cell, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence } from './losses.js';
+import { FAULTS, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence } from './losses.js';
 
 /**
  * @import { Analysis } from './analysis.js'
@@ -72,7 +72,7 @@ export class RankingView {
     const cells = (/** @type {string | undefined} */ part) => faults.map((fault) => {
       const loss = lossOf(row.faults[fault], part);
       const name = html('span', { class: 'unseen' }, isEvent ? '' : ` ${FAULTS[fault]} `);
-      return html('span', { 'data-level': levelOf(loss), title: sentence(row, fault) }, name, cell(loss));
+      return html('span', { 'data-level': levelOf(loss), title: sentence(row, fault) }, name, loss.share_text);
     });
     showOnce(summary, row, () => [
       html('span', { class: 'who' }, html('b', {}, isEvent ? happening(row, row.worst) : row.target), ' ', html('small', {}, isEvent ? '' : scopeOf(row)), ' ',

@@ -2,7 +2,7 @@
 import { button, html } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { reasons } from './dom.js';
-import { counted, greatest, happening, leadingPart, levelOf, sentence } from './losses.js';
+import { counted, greatest, happening, levelOf, sentence } from './losses.js';
 
 /**
  * @import { Architecture } from './app.js'
@@ -42,7 +42,7 @@ function ofRanking(app, ranking) {
       const row = singles.find(({ target }) => target === name);
       const isPlain = !row || row.instances === 1 || row.worst === 'crash';
       const label = isPlain ? name : t`if ${happening(row, row.worst)}`;
-      const part = row && leadingPart(row.faults[row.worst])?.name;
+      const part = row && row.faults[row.worst].leading_part?.name;
       return button(part ? t`${label} (for ${part})` : label, { class: 'button' }, () => app.ranking.open(name));
     });
     return { tone: 'wrong', title: points.length === 1 ? t`1 single point of failure` : t`${points.length} single points of failure`, content: [...links, ...missed] };

@@ -9,56 +9,61 @@
  * @typedef {{ text: string, variant?: string, set?: string[], seed?: number, class?: string }} Source
  *   A scenario, as in `faultlab run FILE#variant --set .. --seed .. --class ..`.
  * @typedef {{ name: string, text: string }} TextFile
- * @typedef {{ from: number, to: number, line: number, column: number, message: string, help: string }} Mistake
- *   `from` and `to` are offsets in the text.
  *
- * @typedef {{ title: string, about: string, pattern: string, seed: number, duration_ns: number, variants: string[],
- *   nodes: { name: string, client: boolean }[], text: string }} Loaded
  * @typedef {import('../../generator/numbers.js').Summary} Summary
  * @typedef {{ panicked?: false, summary: Summary, block?: string, card?: string, sketch?: import('../../generator/sketch.js').Sketch }} Finished
  * @typedef {{ panicked: true, summary: Pick<Summary, 'verdict' | 'digest' | 'properties'>, block: null, card?: undefined, sketch?: undefined }} Panicked
- * @typedef {{ seed: number, class: string, property: string, seen: string }} Failure
  * @typedef {{ summary: { verdict: string, seeds: number, failed: number, unknown: number, complete: boolean } | null,
  *   failure: Failure | null }} Swept
- * @typedef {{ faults: number, operations: number | null, settings: number }} Size
- * @typedef {{ text: string, summary: { property: string, text: string, time_ns: number, before: Size, after: Size, events_before: number,
- *   events_after: number, runs: number, finished: boolean } | null }} Shrunk
- * @typedef {{ text: string, services: number, notes: string[], guesses: string[], ignored: string[] }} Imported
- * @typedef {{ summary: { verdict: string, headline: string, model: string, operations: number }, text: string, page: string | null }} Judged
- *
- * @typedef {{ lost: number, share_ppm: number, share_of_all_ppm: number, shares_ppm: Record<string, number>, parts: { name: string, queue: boolean, share_ppm: number }[],
- *   recovers: boolean | null, recovery_ns: number | null, guessed: string[] }} Loss
- *   `recovers` is null if the run reached its limit of events.
- * @typedef {{ target: string, kind: 'instance' | 'service' | 'zone' | 'machine' | 'load', instances: number | null, role: string | null,
- *   assumed: string | null }} Target
- * @typedef {Target & { fault: string, result: Loss }} Measured
- * @typedef {{ cure: string, helps: boolean, changes: string[], manifests: string[], caveat: string | null, result: Loss,
- *   remains: { fault: string, result: Loss } | null, harm: { target: string, kind: Row['kind'], fault: string, before: Loss, result: Loss } | null }} Tried
- * @typedef {Target & { worst: string, faults: Record<string, Loss>, cures: Tried[] }} Row
- * @typedef {{ fault_ns: number, late_after_ns: number, slow: number, resolution_ppm: number, objective_missed: string | null,
- *   single_points_of_failure: string[], rows: Row[], events: Row[], notes: string[] }} Ranking
- * @typedef {{ summary: Ranking, scenarios: { rows: string[], events: string[] } }} Ranked
- *   The scenario of a row has a variant for each fault, such as `crash`, and for each cure that helps: `crash, with another instance`.
- * @typedef {{ result: 'limit' | 'always' | 'never' | 'unknown', holds: 'below' | 'above' | null, limit_text: string | null, interval: number[] | null,
- *   seeds: { limit: number | null }[], cut_short_at: number | null, refused: { value: number, reason: string } | null, causes?: string[], caveats?: string[],
- *   relief?: { at: number, changes: string[] } | null, warnings?: string[], overload?: number }} Limit
- * @typedef {{ without_faults: Limit, with_faults: Limit | null, recovery: Limit | null, notes: string[] }} Capacity
  *
  * @typedef {import('../../generator/challenges.js').Challenge} Challenge
- * @typedef {{ situation: string, name: string, about: string, wanted: string, actual?: string, met?: boolean }} Goal
- * @typedef {{ start: string, settings: { key: string, about: string }[], goals: Goal[], budget: string | null }} Brief
- * @typedef {{ spent: number, most: number, unit: string }} Cost
- * @typedef {{ solved: boolean, headline: string, cost: Cost | null, seed: number | null, goals: Goal[] }} Grade
- *
- * @typedef {{ seed: number, class: string, done: number, failed: number }} SweepProgress
- * @typedef {{ pass: string, runs: number, accepted: number, faults: number }} ShrinkProgress
- * @typedef {{ done: number, planned: number | null, failure?: Measured }} StepProgress
  */
 
 /**
  * @template [Progress=never]
  * @typedef {{ signal?: AbortSignal, patience?: number, seconds?: number, onProgress?: (progress: Progress) => void }} Options
  *   A request is given up after `patience` seconds without progress. A search ends after `seconds` with what it has found.
+ */
+
+// The rest is generated: `TYPES=overwrite cargo test --test browser_types`.
+/**
+ * @typedef {{ budget: string | null, goals: Goal[], settings: Setting[], start: string }} Brief
+ * @typedef {{ format_version: number, notes: string[], recovery: Recovery | null, setting: string, title: string, unit: string, version: string, with_faults: Objective | null, without_faults: Objective }} Capacity
+ * @typedef {{ most: number, spent: number, unit: string }} Cost
+ * @typedef {{ class: string, property: string, seed: number, seen: string }} Failure
+ * @typedef {{ fault: string, result: Loss }} FaultCost
+ * @typedef {'limit' | 'always' | 'never' | 'unknown'} Found
+ * @typedef {{ about: string, name: string, situation: string, wanted: string }} Goal
+ * @typedef {{ cost: Cost | null, goals: Outcome[], headline: string, seed: number | null, solved: boolean }} Grade
+ * @typedef {{ before: Loss, fault: string, kind: string, result: Loss, target: string }} Harm
+ * @typedef {{ guesses: string[], ignored: string[], notes: string[], services: number, text: string }} Imported
+ * @typedef {{ anomaly: unknown, culprits: unknown, detail: unknown, file: string, headline: string, keys: number | null, levels: Levels, model: string, operations: number, verdict: string }} JudgeSummary
+ * @typedef {{ page: string | null, summary: JudgeSummary, text: string }} Judged
+ * @typedef {{ asked: string | null, ruled_out: unknown }} Levels
+ * @typedef {{ about: string, duration_ns: number, nodes: Node[], pattern: string, seed: number, text: string, title: string, variants: string[] }} Loaded
+ * @typedef {{ guessed: string[], late: number, latency_p99_ns: number | null, leading_part: Part | null, lost: number, parts: Part[], recovers: boolean | null, recovery_ns: number | null, share_of_all_ppm: number, share_of_all_text: string, share_ppm: number, share_text: string, shares_ppm: Record<string, number>, shares_text: Record<string, string> }} Loss
+ * @typedef {{ assumed: string | null, fault: string, instances: number | null, kind: string, result: Loss, role: string | null, target: string }} Measured
+ * @typedef {{ column: number, from: number, help: string, line: number, message: string, to: number }} Mistake
+ * @typedef {{ client: boolean, name: string }} Node
+ * @typedef {{ causes: string[], caveats: string[], cut_short_at: number | null, fails_first: string[] | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, refused: Refused | null, relief: Relief | null, result: Found, saturates: string | null, seeds: SeedLimit[], warnings: string[] }} Objective
+ * @typedef {{ about: string, actual: string, met: boolean, name: string, situation: string, wanted: string }} Outcome
+ * @typedef {{ name: string, queue: boolean, share_ppm: number }} Part
+ * @typedef {{ scenarios: Scenarios, summary: Ranking }} Ranked
+ * @typedef {{ events: Row[], fault_ns: number, format_version: number, late_after_ns: number, notes: string[], objective_missed: string | null, peak: number, requests_during_fault: number, resolution_ppm: number, rows: Row[], seed: number, single_points_of_failure: string[], slow: number, title: string, version: string, watched_ns: number }} Ranking
+ * @typedef {{ cut_short_at: number | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, overload: number, overload_ns: number, refused: Refused | null, result: Found, seeds: SeedLimit[] }} Recovery
+ * @typedef {{ reason: string, value: number }} Refused
+ * @typedef {{ at: number, changes: string[] }} Relief
+ * @typedef {{ assumed: string | null, cures: Tried[], faults: Record<string, Loss>, instances: number | null, kind: string, role: string | null, scenario: string | null, target: string, worst: string }} Row
+ * @typedef {{ events: string[], rows: string[] }} Scenarios
+ * @typedef {{ limit: number | null, seed: number }} SeedLimit
+ * @typedef {{ about: string, key: string }} Setting
+ * @typedef {{ accepted: number, faults: number, pass: string, runs: number }} ShrinkProgress
+ * @typedef {{ after: Size, before: Size, class: string, events_after: number, events_before: number, finished: boolean, pattern: string, property: string, runs: number, seed: number, text: string, time_ns: number }} ShrinkSummary
+ * @typedef {{ summary: ShrinkSummary | null, text: string }} Shrunk
+ * @typedef {{ faults: number, operations: number | null, settings: number }} Size
+ * @typedef {{ done: number, failure?: Measured | null, planned: number | null }} StepProgress
+ * @typedef {{ class: string, done: number, failed: number, seed: number }} SweepProgress
+ * @typedef {{ caveat: string | null, changes: string[], cure: string, harm: Harm | null, helps: boolean, manifests: string[], remains: FaultCost | null, result: Loss }} Tried
  */
 
 export {};

@@ -228,7 +228,7 @@ fn written_to(cx: &Context, place: &Path) -> String {
 }
 
 fn json(arguments: &Arguments, loaded: &Loaded, shrunk: &Shrunk, place: &Path) -> String {
-    let mut value = faultlab_ops::api::results::shrink::json(loaded, shrunk);
+    let mut value = crate::json::value(ops::api::results::shrink::ShrinkSummary::of(loaded, shrunk));
     value["file"] = arguments.file.display().to_string().into();
     value["wrote"] = place.display().to_string().into();
     crate::json::line(&value)

@@ -72,7 +72,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
         arguments.out.join(loaded.pattern().name()).join(files::results_of(cx, &arguments.file)).join("capacity");
     files::check_results(cx, &folder, |_| !arguments.no_files)?;
     let findings = ops::capacity(&loaded, &options, &mut progress::counting_runs(arguments.jobs))?;
-    let data = results::capacity::json(&findings);
+    let data = json::value(results::capacity::Capacity::of(&findings));
     let mut drawn = None;
     if !arguments.no_files {
         let mut batch = Batch::new(cx, &folder)?;

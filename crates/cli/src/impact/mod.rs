@@ -109,7 +109,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
                 &mut progress::counting_runs(arguments.jobs),
             )?;
             let text = match (is_json, is_markdown) {
-                (true, _) => json::line(&results::impact::comparison(&comparison, folder)),
+                (true, _) => json::line(&json::value(results::impact::Comparison::of(&comparison, folder))),
                 (_, true) => markdown::comparison(&comparison, verbose),
                 _ => report::comparison(&comparison, verbose),
             };
@@ -119,7 +119,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
         None => {
             let ranking = impact::impact(&loaded, &options, &mut progress::counting_runs(arguments.jobs))?;
             let text = match (is_json, is_markdown) {
-                (true, _) => json::line(&results::impact::json(&ranking, folder)),
+                (true, _) => json::line(&json::value(results::impact::Ranking::of(&ranking, folder))),
                 (_, true) => markdown::ranking(&ranking, verbose),
                 _ => report::text(cx, &ranking, folder, verbose),
             };
@@ -151,7 +151,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
 fn write(cx: &Context, folder: &Path, ranking: &Ranking) -> Result<()> {
     let mut batch = Batch::new(cx, folder)?;
     batch.put(PAGE, page::html(ranking))?;
-    batch.put("impact.json", json::pretty(&results::impact::json(ranking, Some(Path::new("")))))?;
+    batch.put("impact.json", json::pretty(&json::value(results::impact::Ranking::of(ranking, Some(Path::new(""))))))?;
     for row in ranking.rows.iter().chain(&ranking.events) {
         batch.put(&row.target.file, ranking.scenario(row)?.text(&[]))?;
     }

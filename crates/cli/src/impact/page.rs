@@ -45,7 +45,7 @@ fn lines(row: &Row, label: &str, is_single_point: bool) -> String {
 }
 
 /// The share as a number and as a bar behind it.
-fn cell(cell @ (share, loss): &(Share, &Loss)) -> String {
+fn cell((share, loss): &(Share, &Loss)) -> String {
     let p99 = loss.p99.map_or("none".to_owned(), short);
     let mut hint = format!(
         "{} requests lost, {} of them late; p99 of all answers {p99}",
@@ -56,7 +56,7 @@ fn cell(cell @ (share, loss): &(Share, &Loss)) -> String {
         hint += &format!("; guessed: {}", loss.guessed.join(", "));
     }
     let width = share.as_ppm().div_ceil(10_000);
-    format!("<td class=\"loss\" style=\"--lost: {width}%\" title=\"{hint}\">{}</td>", words::cell(cell))
+    format!("<td class=\"loss\" style=\"--lost: {width}%\" title=\"{hint}\">{}</td>", words::cell(*share, loss))
 }
 
 fn card(row: &Row) -> String {

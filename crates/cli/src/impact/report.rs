@@ -55,7 +55,7 @@ pub(super) fn events(ranking: &Ranking, most: usize) -> Table {
 
 fn lines(row: &Row, label: String, last: &[String]) -> Table {
     let line = |line: words::Line| {
-        let cells = line.shares.iter().map(words::cell);
+        let cells = line.shares.iter().map(|(share, loss)| words::cell(*share, loss));
         match line.part {
             Some(part) => [format!("  {}", words::whose(part))].into_iter().chain(cells).collect(),
             None => [label.clone()].into_iter().chain(cells).chain(last.iter().cloned()).collect(),

@@ -2,10 +2,9 @@
 
 use crate::numbers::{count, short, thousands};
 use faultlab_core::engine::{Share, Span};
+use faultlab_ops::api::results::impact::GUESSED;
+pub(super) use faultlab_ops::api::results::impact::{cell, percent};
 use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Scope, Tried};
-
-/// Stands before a number that rests on a guess.
-pub(super) const GUESSED: &str = "~";
 
 /// What was tried, and what the shares refer to.
 pub(super) fn method(ranking: &Ranking) -> String {
@@ -19,15 +18,6 @@ pub(super) fn method(ranking: &Ranking) -> String {
          A request is lost if it fails or takes longer than {}{objective}.",
         short(ranking.late_after)
     )
-}
-
-/// `0`, `0.4%`, `37%`.
-pub(super) fn percent(share: Share) -> String {
-    match share.as_ppm().div_ceil(1_000) {
-        0 => "0".to_owned(),
-        small @ 1..100 => format!("{}.{}%", small / 10, small % 10),
-        large => format!("{}%", (large + 5) / 10),
-    }
 }
 
 /// A line of a table: what its numbers are of, and one for each fault of the row.
@@ -51,11 +41,6 @@ pub(super) fn lines(row: &Row) -> Vec<Line<'_>> {
     };
     let line = |part| Line { part, shares: row.losses().map(|loss| (share(loss, part), loss)).collect() };
     [None].into_iter().chain(parts.into_iter().map(Some)).map(line).collect()
-}
-
-pub(super) fn cell(&(share, loss): &(Share, &Loss)) -> String {
-    let mark = if loss.guessed.is_empty() { "" } else { GUESSED };
-    if loss.is_complete { format!("{mark}{}", percent(share)) } else { "?".to_owned() }
 }
 
 /// Whose requests or messages a share is of.

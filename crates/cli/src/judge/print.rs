@@ -5,6 +5,7 @@ use crate::layout::Columns;
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
 use faultlab_check::Verdict;
 use faultlab_history::judgement::{Assessment, Criterion, Judged, Request, Subject};
+use faultlab_ops::api::{json, results};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -46,7 +47,7 @@ pub(crate) fn summary(path: &Path, assessment: &Assessment) -> String {
 
 /// The same as a line of JSON.
 pub(super) fn json(path: &Path, assessment: &Assessment, request: &Request) -> String {
-    faultlab_ops::api::results::judge::json(&path.display().to_string(), assessment, request).to_string() + "\n"
+    json::line(&json::value(results::judge::summary(&path.display().to_string(), assessment, request)))
 }
 
 /// The verdicts of several files.

@@ -6,11 +6,12 @@
 //! | `protocol` | tells what a message asks, and writes replies |
 //! | `server` | starts calls on threads, and ends them when they are cancelled or reach a limit |
 //! | `tools/` | the list of tools, and what each does |
-//! | `input` | the arguments of a call |
+//! | `arguments`, `input` | the arguments of each tool, and how those of a call are checked |
 //! | `source` | the scenario that a call names, with its command and its link |
 //! | `answer` | a text that fits the limit |
 
 mod answer;
+mod arguments;
 mod input;
 mod lines;
 mod protocol;

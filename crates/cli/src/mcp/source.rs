@@ -3,6 +3,7 @@
 //! The server writes no file. It keeps the texts that it is given or makes in memory, under names that later calls can use.
 
 use super::answer::{Answer, LONGEST_FACT};
+use super::arguments::{Plan, Scenario};
 use super::input::typed;
 use super::tools::Call;
 use crate::files::{self, carried};
@@ -57,9 +58,8 @@ pub(super) fn limits() -> Limits {
 }
 
 /// The scenario that the arguments of a call name.
-pub(super) fn of(call: &Call) -> Result<Loaded> {
-    let input = &call.input;
-    let mut source = match (input.text("scenario"), input.text("text")) {
+pub(super) fn of(call: &Call, scenario: Scenario, plan: Plan) -> Result<Loaded> {
+    let mut source = match (&scenario.scenario, &scenario.text) {
         // A scenario with several lines is a text in the wrong argument.
         (Some(name), None) if !name.contains('\n') => named(call, name)?,
         (None, Some(text)) => in_memory(call, "scenario", text)?,
@@ -68,10 +68,10 @@ pub(super) fn of(call: &Call) -> Result<Loaded> {
             return Err(Failure::input("give either `scenario` or `text`", help));
         }
     };
-    source.variant = input.text("variant").map(str::to_owned).or(source.variant);
-    source.changes = input.words("set");
-    source.seed = input.number("seed");
-    if let Some(class) = input.text("class") {
+    source.variant = scenario.variant.or(source.variant);
+    source.changes = scenario.set.unwrap_or_default();
+    source.seed = plan.seed;
+    if let Some(class) = plan.class {
         source.class = class.parse().map_err(|help| Failure::input(format!("there is no class `{class}`"), help))?;
     }
     load(call.cx(), source)

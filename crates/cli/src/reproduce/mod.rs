@@ -120,7 +120,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
         }
     };
     match arguments.json {
-        true => output::data(&crate::json::pretty(&sheet.json()))?,
+        true => output::data(&crate::json::pretty(&crate::json::value(sheet.summary())))?,
         false => output::result(&sheet::table(&sheet))?,
     }
     if !sheet.figures.is_empty() || sheet.law.is_some() {

@@ -6,6 +6,7 @@
 //! | `import` | `files` | the `text` of a scenario, the number of its `services`, `notes`, `guesses`, and the fields that were `ignored` |
 //! | `judge` | `file`, `model`, `page` | `summary`, the explanation as `text`, and if asked for the history's `page` |
 
+use crate::api::answers::{Imported, Judged};
 use crate::api::refusal::{self, Result};
 use crate::api::results;
 use crate::judge::{self, Ruling};
@@ -71,12 +72,12 @@ fn import(files: &[File]) -> Result {
     let described = described.map(|file| Ok(ops::import::File::new(&file.name, &file.text)));
     let imported = ops::import(described, &options, &mut Control::default())?.imported;
     let guesses: Vec<String> = imported.guesses().into_iter().map(|guess| guess.assumed).collect();
-    Ok(json!({
-        "text": imported.scenario,
-        "services": imported.services(),
-        "notes": imported.notes(),
-        "guesses": guesses,
-        "ignored": Vec::from_iter(imported.ignored().iter().map(|field| field.name())),
+    Ok(json!(Imported {
+        text: &imported.scenario,
+        services: imported.services(),
+        notes: imported.notes(),
+        guesses,
+        ignored: imported.ignored().iter().map(|field| field.name()).collect()
     }))
 }
 
@@ -84,10 +85,10 @@ fn judge(File { name, text }: File, model: Option<String>, with_page: bool) -> R
     let options = judge::Options { model, keeps_history: with_page, ..Default::default() };
     let Ruling { assessment, request, .. } =
         judge::judge(judge::Input::new(&name, text), &options, &mut Control::default())?;
-    Ok(json!({
-        "summary": results::judge::json(&name, &assessment, &request),
-        "text": assessment.judged.judgement.text,
-        "page": page(&name, &assessment, &request),
+    Ok(json!(Judged {
+        summary: results::judge::summary(&name, &assessment, &request),
+        text: &assessment.judged.judgement.text,
+        page: page(&name, &assessment, &request)
     }))
 }
 

@@ -2,6 +2,11 @@
 
 use serde::Serialize;
 
+/// A result with its keys in alphabetical order.
+pub fn value(result: impl Serialize) -> serde_json::Value {
+    serde_json::to_value(result).expect("results are plain data")
+}
+
 /// The value on one line.
 pub fn line(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("results are plain data") + "\n"

@@ -11,6 +11,7 @@
 //! A request that is refused gets `{"error": {"message", "help", "mistakes"}}`. The command prints
 //! the same [`results`] with `--json`.
 
+pub mod answers;
 pub mod cap;
 pub mod challenge;
 #[cfg(feature = "import")]
@@ -20,4 +21,5 @@ mod refusal;
 pub mod results;
 mod simulator;
 
+pub use refusal::Mistake;
 pub use simulator::{Limits, Progress, Simulator};

@@ -20,8 +20,8 @@ pub(crate) struct Refusal {
 }
 
 /// A mistake at a place in a text. `from` and `to` count units of UTF-16, as editors do.
-#[derive(Serialize)]
-pub(crate) struct Mistake {
+#[derive(Serialize, schemars::JsonSchema)]
+pub struct Mistake {
     from: usize,
     to: usize,
     line: usize,

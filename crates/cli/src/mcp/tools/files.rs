@@ -4,7 +4,8 @@ use super::Call;
 use crate::import::{self, Render, Sources, report};
 use crate::judge::{self, inputs, print};
 use crate::mcp::answer::Answer;
-use crate::mcp::input::typed;
+use crate::mcp::arguments;
+use crate::mcp::input::{parsed, typed};
 use crate::mcp::source;
 use crate::output::Failure;
 use crate::{Result, files};
@@ -17,9 +18,9 @@ use std::path::{Path, PathBuf};
 const SYSTEM: &str = "system.txt";
 const HISTORY: &str = "history.txt";
 
-pub(super) fn import(call: &Call) -> Result<Answer> {
-    let text = call.input.text("text");
-    let mut paths = permitted(call.input.words("files"))?;
+pub(super) fn import(call: &Call, given: arguments::Import) -> Result<Answer> {
+    let text = given.text.as_deref();
+    let mut paths = permitted(given.files.unwrap_or_default())?;
     if paths.is_empty() && text.is_none() {
         return Err(Failure::input("there is nothing to import", "give `files` or `text`"));
     }
@@ -28,7 +29,7 @@ pub(super) fn import(call: &Call) -> Result<Answer> {
     let import = faultlab_ops::import(files, &import::options(), &mut call.control())?;
     let imported = &import.imported;
     let verification =
-        (!call.input.flag("no_check")).then(|| verify(&call.cx().patterns, imported, &mut call.control()));
+        (!given.no_check.unwrap_or_default()).then(|| verify(&call.cx().patterns, imported, &mut call.control()));
     let checks = verification.transpose()?.map(|verification| report::checks(imported, &verification));
     let report = report::summary(imported) + &report::notes(&import) + &sources.report() + &checks.unwrap_or_default();
     let loaded = source::load(call.cx(), source::in_memory(call, "imported", &imported.scenario)?)?;
@@ -40,15 +41,15 @@ pub(super) fn import(call: &Call) -> Result<Answer> {
     Ok(source::attest(call, &loaded, answer, None))
 }
 
-pub(super) fn judge(call: &Call) -> Result<Answer> {
+pub(super) fn judge(call: &Call, given: arguments::Judge) -> Result<Answer> {
     let choices = || format!("choose one of {}", Consistency::ALL.map(|(name, _)| name).join(", "));
     let mut options = Options::default();
-    options.model = call.input.text("model").map(str::to_owned);
+    options.model = given.model;
     options.consistency =
-        call.input.parsed("consistency", |name| judge::named(&Consistency::ALL, name).ok_or_else(choices))?;
-    options.isolation = call.input.text("isolation").map(str::to_owned);
-    options.initial = call.input.parsed("initial", judge::value)?;
-    let (path, input) = match (call.input.text("file"), call.input.text("text")) {
+        parsed("consistency", given.consistency, |name| judge::named(&Consistency::ALL, name).ok_or_else(choices))?;
+    options.isolation = given.isolation;
+    options.initial = parsed("initial", given.initial, judge::value)?;
+    let (path, input) = match (given.file.as_deref(), given.text.as_deref()) {
         (Some(file), None) => {
             let path = permitted(vec![file.to_owned()])?.remove(0);
             let input = inputs::read(Path::new(&path))?;

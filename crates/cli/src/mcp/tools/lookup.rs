@@ -4,6 +4,7 @@ use super::Call;
 use crate::files::{self, carried};
 use crate::layout::fact;
 use crate::mcp::answer::Answer;
+use crate::mcp::arguments;
 use crate::mcp::input::typed;
 use crate::mcp::source::{self, link_to};
 use crate::{Result, explain, text};
@@ -20,8 +21,8 @@ const SECTIONS: [(Kind, &str, usize); 4] = [
     (Kind::Setting, "Settings, for `set`", 5),
 ];
 
-pub(super) fn search(call: &Call) -> Result<Answer> {
-    let mut found = call.cx().index().search(call.input.text("query").unwrap_or_default());
+pub(super) fn search(call: &Call, given: arguments::Search) -> Result<Answer> {
+    let mut found = call.cx().index().search(&given.query);
     if found.is_empty() {
         return Ok(Answer::new(
             "Nothing was found. Try other words, or `explain` without a name, which lists all topics.",
@@ -50,16 +51,16 @@ pub(super) fn search(call: &Call) -> Result<Answer> {
         .with("Playground", &link.unwrap_or_default()))
 }
 
-pub(super) fn explain(call: &Call) -> Result<Answer> {
-    let name = call.input.text("name").unwrap_or_default();
-    let page = call.input.number("page").unwrap_or(1);
+pub(super) fn explain(call: &Call, given: arguments::Explain) -> Result<Answer> {
+    let name = given.name.as_deref().unwrap_or_default();
+    let page = given.page.unwrap_or(1);
     let file = files::file_of(Path::new(name));
     if carried::text(call.cx(), file).is_some() || file.extension().is_some_and(|extension| extension == "toml") {
         return show(call, name, page);
     }
-    let names = Vec::from_iter(call.input.text("name").map(str::to_owned));
+    let names = Vec::from_iter(given.name.clone());
     let options = call.input.options(&["full"]);
-    let text = explain::text(call.cx(), &explain::Arguments::about(name, call.input.flag("full")));
+    let text = explain::text(call.cx(), &explain::Arguments::about(name, given.full.unwrap_or_default()));
     let text = text.map_err(|unknown| unknown.or("use `search`"))?;
     let command = format!("{} explain{}{}", call.cx().program, typed(&names), typed(&options));
     Ok(Answer::page(&text, page)?.with("Command", &command))
@@ -79,10 +80,10 @@ fn show(call: &Call, name: &str, page: u64) -> Result<Answer> {
     })
 }
 
-pub(super) fn diagnose(call: &Call) -> Result<Answer> {
+pub(super) fn diagnose(call: &Call, given: arguments::Diagnose) -> Result<Answer> {
     const OTHER_CAUSES: &str =
         "These are the causes that Faultlab can show. There are others, so name one only if its check holds.";
-    let said = call.input.text("symptom").unwrap_or_default();
+    let said = given.symptom.as_str();
     let best = call.cx().index().symptoms().find(|one| one.name == said).or_else(|| call.cx().index().symptom(said));
     let mut out = match best {
         Some(best) => format!("The symptom with the closest words is {}: {}\n{OTHER_CAUSES}\n", best.name, best.about),

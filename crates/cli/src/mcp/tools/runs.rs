@@ -3,6 +3,7 @@
 use super::Call;
 use crate::layout::one_line;
 use crate::mcp::answer::Answer;
+use crate::mcp::arguments::{self, Plan};
 use crate::mcp::source::{self, attest, command};
 use crate::numbers::{count, thousands};
 use crate::output::Failure;
@@ -22,8 +23,8 @@ use std::fmt::Write as _;
 /// How many seeds a sweep has unless the call says otherwise.
 const SEEDS: u64 = 200;
 
-pub(super) fn validate(call: &Call) -> Result<Answer> {
-    let loaded = source::of(call)?;
+pub(super) fn validate(call: &Call, given: arguments::Scenario) -> Result<Answer> {
+    let loaded = source::of(call, given, Plan::default())?;
     let scenario = loaded.scenario();
     let title = one_line(scenario.title());
     let nodes = count(scenario.nodes().len() as u64, "node");
@@ -36,9 +37,9 @@ pub(super) fn validate(call: &Call) -> Result<Answer> {
     Ok(attest(call, &loaded, answer.with("Command", &command(call.cx(), &loaded, "run", &[])), None))
 }
 
-pub(super) fn run(call: &Call) -> Result<Answer> {
-    let loaded = source::of(call)?;
-    let with_card = call.input.flag("card");
+pub(super) fn run(call: &Call, given: arguments::Run) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, given.plan)?;
+    let with_card = given.card.unwrap_or_default();
     let report = simulate(call, &loaded, with_card)?;
     let command = command(call.cx(), &loaded, "run", &[]);
     if report.end == End::EventLimit && report.failures.is_empty() {
@@ -77,16 +78,16 @@ fn with_report(answer: Answer, call: &Call, what: &str, loaded: &Loaded, report:
     attest(call, loaded, answer.with(what, &command(call.cx(), loaded, "run", &[])), Some(report))
 }
 
-pub(super) fn sweep(call: &Call) -> Result<Answer> {
-    let loaded = source::of(call)?;
-    let seeds = call.input.number("seeds").unwrap_or(SEEDS);
-    let from = call.input.number("from").unwrap_or(0);
+pub(super) fn sweep(call: &Call, given: arguments::Sweep) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, Plan::default())?;
+    let seeds = given.seeds.unwrap_or(SEEDS);
+    let from = given.from.unwrap_or(0);
     if seeds == 0 {
         return Err(Failure::input("a sweep needs at least one seed", "ask for more `seeds`, or leave it out"));
     }
     let mut options = ops::sweep::Options::default();
     options.seeds = from..from + seeds;
-    options.fail_fast = call.input.flag("fail_fast");
+    options.fail_fast = given.fail_fast.unwrap_or_default();
     let swept = ops::sweep(&loaded, &options, &mut call.search_control())?;
     let done = swept.tally.verdicts().seeds;
     let mut out = format!("{}\n{}", one_line(loaded.scenario().title()), findings(&swept, seeds));
@@ -147,10 +148,10 @@ fn findings(swept: &Swept, asked_seeds: u64) -> String {
     out + "Bounds in [expect] apply only to the seeds that run the file as written.\n"
 }
 
-pub(super) fn shrink(call: &Call) -> Result<Answer> {
-    let loaded = source::of(call)?;
+pub(super) fn shrink(call: &Call, given: arguments::Shrink) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, given.plan)?;
     let mut options = ops::shrink::Options::default();
-    options.property = call.input.text("property").map(str::to_owned);
+    options.property = given.property;
     let shrunk = ops::shrink(&loaded, &options, &mut call.search_control())?;
     let size = |faults: usize, events| format!("{} and {}", count(faults as u64, "fault"), count(events, "event"));
     let before = size(shrunk.sizes.0.faults, shrunk.events.0);

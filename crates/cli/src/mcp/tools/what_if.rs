@@ -4,15 +4,17 @@ use super::Call;
 use super::runs::with_run;
 use crate::Result;
 use crate::mcp::answer::Answer;
+use crate::mcp::arguments::{self, Plan};
+use crate::mcp::input::parsed;
 use crate::mcp::source;
-use faultlab_core::engine::{Rate, Span};
+
 use faultlab_ops as ops;
 
-pub(super) fn impact(call: &Call) -> Result<Answer> {
-    let loaded = source::of(call)?;
+pub(super) fn impact(call: &Call, given: arguments::Impact) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, Plan::default())?;
     let mut options = ops::impact::Options::default();
-    options.lasts = call.input.parsed("for", |text| text.parse::<Span>().map_err(|error| error.to_string()))?;
-    options.cures = call.input.number("cures").map_or(options.cures, |cures| cures.try_into().unwrap_or(usize::MAX));
+    options.lasts = parsed("for", given.lasts, str::parse)?;
+    options.cures = given.cures.map_or(options.cures, |cures| cures.try_into().unwrap_or(usize::MAX));
     let ranking = ops::impact(&loaded, &options, &mut call.control())?;
     let command = source::command(call.cx(), &loaded, "impact", &call.input.options(&["for", "cures"]));
     let answer = Answer::new(&crate::impact::report::text(call.cx(), &ranking, None, false)).with("Command", &command);
@@ -27,13 +29,13 @@ pub(super) fn impact(call: &Call) -> Result<Answer> {
     )
 }
 
-pub(super) fn capacity(call: &Call) -> Result<Answer> {
-    let loaded = source::of(call)?;
+pub(super) fn capacity(call: &Call, given: arguments::Capacity) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, Plan::default())?;
     let mut options = ops::capacity::Options::default();
-    options.vary = call.input.text("vary").map(str::to_owned);
-    options.seeds = call.input.number("seeds").map_or(options.seeds, |seeds| seeds.try_into().unwrap_or(u32::MAX));
-    options.rate = call.input.parsed("rate", |text| text.parse::<Rate>().map_err(|error| error.to_string()))?;
-    options.lose = call.input.text("lose").map(str::to_owned);
+    options.vary = given.vary;
+    options.seeds = given.seeds.map_or(options.seeds, |seeds| seeds.try_into().unwrap_or(u32::MAX));
+    options.rate = parsed("rate", given.rate, str::parse)?;
+    options.lose = given.lose;
     let findings = ops::capacity(&loaded, &options, &mut call.control())?;
     let command =
         source::command(call.cx(), &loaded, "capacity", &call.input.options(&["vary", "rate", "lose", "seeds"]));

@@ -15,7 +15,7 @@ pub const SEEDS: u64 = 10;
 const FIRST_SEED: u64 = 100_000;
 
 /// What became of an answer that keeps the rules.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, schemars::JsonSchema)]
 #[non_exhaustive]
 pub struct Grade {
     /// Whether it is within the budget and has passed all runs.
@@ -31,7 +31,7 @@ pub struct Grade {
 }
 
 /// What an answer spends.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, schemars::JsonSchema)]
 #[non_exhaustive]
 pub struct Cost {
     /// The sum of the prices.
@@ -43,7 +43,7 @@ pub struct Cost {
 }
 
 /// How a goal fared in a run.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, schemars::JsonSchema)]
 #[non_exhaustive]
 pub struct Outcome {
     /// The goal.

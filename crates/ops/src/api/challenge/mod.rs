@@ -101,7 +101,7 @@ pub struct Budget {
 }
 
 /// What a reader needs to begin.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, schemars::JsonSchema)]
 #[non_exhaustive]
 pub struct Brief {
     /// The scenario to edit.
@@ -115,7 +115,7 @@ pub struct Brief {
 }
 
 /// A setting that an answer may change.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, schemars::JsonSchema)]
 #[non_exhaustive]
 pub struct Setting {
     /// Its key: `config.calls.timeout`.
@@ -125,7 +125,7 @@ pub struct Setting {
 }
 
 /// A bound or a property in one situation.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, schemars::JsonSchema)]
 #[non_exhaustive]
 pub struct Goal {
     /// The variant of the scenario; empty if there is only one situation.

@@ -2,10 +2,32 @@
 
 use faultlab_check::Verdict;
 use faultlab_history::judgement::{Assessment, Criterion, Judged, Request, Subject};
+use schemars::JsonSchema;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 /// The verdict on a file. `detail` has everything; what scripts ask most stands beside it.
-pub fn json(file: &str, assessment: &Assessment, request: &Request) -> Value {
+#[derive(Serialize, JsonSchema)]
+pub struct JudgeSummary<'a> {
+    file: &'a str,
+    model: &'a str,
+    operations: usize,
+    keys: Option<usize>,
+    verdict: &'static str,
+    anomaly: Value,
+    levels: Levels<'a>,
+    culprits: Value,
+    headline: &'a str,
+    detail: &'a Value,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct Levels<'a> {
+    asked: Option<&'a str>,
+    ruled_out: Value,
+}
+
+pub fn summary<'a>(file: &'a str, assessment: &'a Assessment, request: &'a Request) -> JudgeSummary<'a> {
     let Judged { model, operations, judgement } = &assessment.judged;
     let word = if judgement.verdict == Verdict::Fail { "violation" } else { judgement.verdict.word() };
     let criterion = Subject::named(model).map(|subject| subject.criterion);
@@ -27,16 +49,16 @@ pub fn json(file: &str, assessment: &Assessment, request: &Request) -> Value {
         }
         _ => (Value::Null, json!([]), json!([])),
     };
-    json!({
-        "file": file,
-        "model": model,
-        "operations": operations,
-        "keys": assessment.keys,
-        "verdict": word,
-        "anomaly": anomaly,
-        "levels": { "asked": asked, "ruled_out": ruled_out },
-        "culprits": culprits,
-        "headline": judgement.headline,
-        "detail": detail,
-    })
+    JudgeSummary {
+        file,
+        model,
+        operations: *operations,
+        keys: assessment.keys,
+        verdict: word,
+        anomaly,
+        levels: Levels { asked, ruled_out },
+        culprits,
+        headline: &judgement.headline,
+        detail,
+    }
 }

@@ -3,6 +3,8 @@
 use faultlab_core::engine::printable::thousands;
 use faultlab_scenario::study::{Figure, Law, Measurement, Model, Prediction, Statistic, Study, Values};
 use faultlab_search::explore::study::{Comparison, Estimate, Measured, estimate, measure, measure_at};
+use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// A published result, measured.
 pub struct Sheet {
@@ -25,6 +27,39 @@ pub struct Part {
     pub measured: Measured,
 }
 
+#[derive(Serialize)]
+pub struct StudySummary<'a> {
+    study: &'static str,
+    source: &'static str,
+    assumes: &'static str,
+    parameters: BTreeMap<&'static str, String>,
+    /// Null if the cases have different units.
+    unit: Option<&'static str>,
+    cases: Vec<Case<'a>>,
+}
+
+#[derive(Serialize)]
+struct Case<'a> {
+    case: &'a str,
+    unit: &'static str,
+    trials: u32,
+    comparisons: Vec<Compared>,
+    remark: &'a str,
+}
+
+#[derive(Serialize)]
+struct Compared {
+    statistic: String,
+    published: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    by: Option<String>,
+    measured: Option<f64>,
+    low: Option<f64>,
+    high: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    agrees: Option<bool>,
+}
+
 impl Part {
     pub fn remark(&self) -> &str {
         if self.remark.is_empty() { self.measured.remark } else { &self.remark }
@@ -37,36 +72,24 @@ impl Part {
         is_alone.then(|| estimate(Statistic::Mean, measurements, measurements.len() as u32)).flatten()
     }
 
-    fn json(&self) -> serde_json::Value {
-        let comparison = |comparison: &Comparison| {
-            let published = &comparison.published;
-            serde_json::json!({
-                "statistic": word(published.statistic),
-                "published": published.value,
-                "by": published.by.words(),
-                "measured": comparison.measured.map(|estimate| estimate.value),
-                "low": comparison.measured.map(|estimate| estimate.low),
-                "high": comparison.measured.map(|estimate| estimate.high).filter(|high| high.is_finite()),
-                "agrees": comparison.agrees,
-            })
+    fn case(&self) -> Case<'_> {
+        let compared = |comparison: Option<&Comparison>, estimate: Option<Estimate>| Compared {
+            statistic: word(comparison.map_or(Statistic::Mean, |it| it.published.statistic)),
+            published: comparison.map(|it| it.published.value),
+            by: comparison.map(|it| it.published.by.words().to_string()),
+            measured: estimate.map(|it| it.value),
+            low: estimate.map(|it| it.low),
+            high: estimate.map(|it| it.high),
+            agrees: comparison.map(|it| it.agrees),
         };
-        let alone = |estimate: Estimate| {
-            serde_json::json!({
-                "statistic": word(Statistic::Mean),
-                "published": null,
-                "measured": estimate.value,
-                "low": estimate.low,
-                "high": estimate.high,
-            })
-        };
-        let comparisons = self.measured.comparisons.iter().map(comparison).chain(self.alone().map(alone));
-        serde_json::json!({
-            "case": self.measured.case,
-            "unit": unit(self.measures),
-            "trials": self.measured.trials,
-            "comparisons": comparisons.collect::<Vec<_>>(),
-            "remark": self.remark(),
-        })
+        let published = self.measured.comparisons.iter().map(|it| compared(Some(it), it.measured));
+        Case {
+            case: &self.measured.case,
+            unit: unit(self.measures),
+            trials: self.measured.trials,
+            comparisons: published.chain(self.alone().map(|estimate| compared(None, Some(estimate)))).collect(),
+            remark: self.remark(),
+        }
     }
 }
 
@@ -116,17 +139,17 @@ impl Sheet {
         self.parts.iter().flat_map(|part| &part.measured.comparisons).all(|comparison| comparison.agrees)
     }
 
-    pub fn json(&self) -> serde_json::Value {
+    pub fn summary(&self) -> StudySummary<'_> {
         let first = self.parts.first().map(|part| unit(part.measures));
         let values = self.values.iter().flat_map(Values::written);
-        serde_json::json!({
-            "study": self.name,
-            "source": self.source,
-            "assumes": self.assumes,
-            "parameters": values.map(|(parameter, value)| (parameter.name.to_owned(), value.into())).collect::<serde_json::Map<_, _>>(),
-            "unit": first.filter(|first| self.parts.iter().all(|part| unit(part.measures) == *first)),
-            "cases": self.parts.iter().map(Part::json).collect::<Vec<_>>(),
-        })
+        StudySummary {
+            study: self.name,
+            source: self.source,
+            assumes: self.assumes,
+            parameters: values.map(|(parameter, value)| (parameter.name, value)).collect(),
+            unit: first.filter(|first| self.parts.iter().all(|part| unit(part.measures) == *first)),
+            cases: self.parts.iter().map(Part::case).collect(),
+        }
     }
 }
 

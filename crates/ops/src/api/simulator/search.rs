@@ -1,5 +1,6 @@
 //! Requests that take many runs.
 
+use crate::api::answers::{Failure, Ranked, Scenarios, ShrinkProgress, Shrunk, StepProgress, SweepProgress};
 use crate::api::refusal::{Refusal, Result};
 use crate::api::results;
 use crate::impact::{Measured, Row};
@@ -12,14 +13,18 @@ pub(super) fn progress(progress: Progress<'_>) -> Option<Value> {
     match progress {
         // If this seed's run ends the program, the caller knows which it was.
         Progress::Seed { seed, class, so_far, .. } => {
-            Some(json!({ "seed": seed, "class": class, "done": so_far.seeds, "failed": so_far.failed }))
+            Some(json!(SweepProgress { seed, class: class.word(), done: so_far.seeds, failed: so_far.failed }))
         }
-        Progress::Shrinking(now) => {
-            Some(json!({ "pass": now.pass, "runs": now.runs, "accepted": now.accepted, "faults": now.size.faults }))
-        }
-        Progress::Steps { done, planned, .. } => Some(json!({ "done": done, "planned": planned })),
+        Progress::Shrinking(now) => Some(json!(ShrinkProgress {
+            pass: now.pass,
+            runs: now.runs,
+            accepted: now.accepted,
+            faults: now.size.faults
+        })),
+        Progress::Steps { done, planned, .. } => Some(json!(StepProgress { done, planned, failure: None })),
         Progress::Failure { target, fault, loss, done, planned, .. } => {
-            Some(json!({ "done": done, "planned": planned, "failure": results::impact::failure(target, fault, loss) }))
+            let failure = Some(results::impact::Measured::of(target, fault, loss));
+            Some(json!(StepProgress { done, planned: Some(planned), failure }))
         }
         _ => None,
     }
@@ -28,8 +33,11 @@ pub(super) fn progress(progress: Progress<'_>) -> Option<Value> {
 pub(super) fn sweep(loaded: &Loaded, seeds: Range<u64>, fail_fast: bool, control: &mut Control) -> Result {
     let options = ops::sweep::Options { seeds, fail_fast, ..Default::default() };
     let swept = ops::sweep(loaded, &options, control)?;
-    let failure = swept.first_failure().map(|(property, first)| {
-        json!({ "seed": first.seed, "class": first.class, "property": property, "seen": first.seen })
+    let failure = swept.first_failure().map(|(property, first)| Failure {
+        seed: first.seed,
+        class: first.class.word(),
+        property,
+        seen: &first.seen,
     });
     Ok(json!({ "summary": swept.summary(), "failure": failure }))
 }
@@ -37,7 +45,8 @@ pub(super) fn sweep(loaded: &Loaded, seeds: Range<u64>, fail_fast: bool, control
 pub(super) fn shrink(loaded: &Loaded, property: Option<String>, runs: u32, control: &mut Control) -> Result {
     let options = ops::shrink::Options { property, runs, ..Default::default() };
     let shrunk = ops::shrink(loaded, &options, control)?;
-    Ok(json!({ "summary": results::shrink::json(loaded, &shrunk), "text": results::shrink::text(&shrunk) }))
+    let summary = Some(results::shrink::ShrinkSummary::of(loaded, &shrunk));
+    Ok(json!(Shrunk { summary, text: results::shrink::text(&shrunk) }))
 }
 
 fn impact_options(lasts: Option<&str>) -> Result<ops::impact::Options> {
@@ -63,11 +72,11 @@ pub(super) fn impact(
     let ranking = ops::impact::rank_measured(loaded, &options, measured, control)?;
     let text = |row| Ok(ranking.scenario(row)?.text(&[]));
     let texts = |rows| <[Row]>::iter(rows).map(text).collect::<ops::Result<Vec<String>>>();
-    let scenarios = json!({ "rows": texts(&ranking.rows)?, "events": texts(&ranking.events)? });
-    Ok(json!({ "summary": results::impact::json(&ranking, None), "scenarios": scenarios }))
+    let scenarios = Scenarios { rows: texts(&ranking.rows)?, events: texts(&ranking.events)? };
+    Ok(json!(Ranked { summary: results::impact::Ranking::of(&ranking, None), scenarios }))
 }
 
 pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, control: &mut Control) -> Result {
     let options = ops::capacity::Options { vary, seeds, ..Default::default() };
-    Ok(json!({ "summary": results::capacity::json(&ops::capacity(loaded, &options, control)?) }))
+    Ok(json!({ "summary": results::capacity::Capacity::of(&ops::capacity(loaded, &options, control)?) }))
 }

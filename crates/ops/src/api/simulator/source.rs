@@ -3,9 +3,10 @@
 use super::Simulator;
 use super::request::Source;
 use crate::api::refusal::{Refusal, Result};
+use crate::api::{answers, json};
 use crate::{Error, Loaded};
 use faultlab_scenario::{Class, Problem, ScenarioError, help_for};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::ops::Range;
 use toml::de::DeTable;
 
@@ -17,17 +18,15 @@ pub(super) fn describe(loaded: &Loaded, source: &Source) -> Value {
     let plan = loaded.plan();
     let has_variant = source.variant.as_ref().is_some_and(|name| !name.is_empty());
     let is_changed = has_variant || !source.set.is_empty() || source.seed.is_some() || source.class.is_some();
-    let nodes: Vec<Value> =
-        plan.nodes().iter().map(|(name, client)| json!({ "name": name, "client": client })).collect();
-    json!({
-        "title": plan.title(),
-        "about": plan.about(),
-        "pattern": plan.pattern(),
-        "seed": plan.seed(),
-        "duration_ns": plan.duration().as_nanos(),
-        "variants": loaded.variants(),
-        "nodes": nodes,
-        "text": if is_changed { plan.document().text(&[]) } else { source.text.clone() },
+    json::value(answers::Loaded {
+        title: plan.title(),
+        about: plan.about(),
+        pattern: plan.pattern(),
+        seed: plan.seed(),
+        duration_ns: plan.duration().as_nanos(),
+        variants: loaded.variants(),
+        nodes: plan.nodes().into_iter().map(|(name, client)| answers::Node { name, client }).collect(),
+        text: if is_changed { plan.document().text(&[]) } else { source.text.clone() },
     })
 }
 

@@ -2,6 +2,7 @@
 
 use super::Simulator;
 use crate::api::cap::{Experiment, STORES};
+use crate::api::json;
 use crate::api::refusal::{Refusal, Result};
 use crate::api::results::study::Sheet;
 use faultlab_scenario::help_for;
@@ -28,7 +29,7 @@ impl Simulator<'_> {
                 return Err(Refusal::new(format!("there is no study `{name}`"), help_for("studies", name, names)));
             }
         };
-        Ok(sheet.json())
+        Ok(json::value(sheet.summary()))
     }
 
     /// The stores belong to several groups of patterns, so a request is about one of them.
