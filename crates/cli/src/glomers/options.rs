@@ -9,9 +9,6 @@ macro_rules! options {
         #[derive(Clone, clap::Args)]
         pub(super) struct Options {
             $($(#[$about])* $name: Option<$($kind)*>,)*
-            /// A server for each of these names, with commas; they are called n0, n1 and so on
-            #[arg(long, short, alias = "node", value_name = "NAMES", value_delimiter = ',')]
-            nodes: Option<Vec<String>>,
             /// Accepted for old command lines: logs and messages are always recorded
             #[arg(long, aliases = ["log-net-send", "log-net-recv"], hide = true, action = clap::ArgAction::Count)]
             log_stderr: u8,
@@ -20,8 +17,8 @@ macro_rules! options {
         impl Options {
             /// These options, and those of a level where these say nothing.
             pub(super) fn or(self, mut level: glomers::Options) -> glomers::Options {
-                // `--node-count` overrides `--nodes`, and both override the level.
-                level.node_count = self.nodes.map(|names| names.len() as u32).or(level.node_count);
+                // `--nodes` overrides the number of the level.
+                level.node_count.take_if(|_| self.nodes.is_some());
                 glomers::Options { $($name: self.$name.or(level.$name),)* }
             }
         }
@@ -35,6 +32,9 @@ options! {
     /// Number of servers [default: 5]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100))]
     node_count: (u32),
+    /// A server for each of these names, with commas; they are called n0, n1 and so on
+    #[arg(long, short, alias = "node", value_name = "NAMES", value_delimiter = ',')]
+    nodes: (Vec<String>),
 
     /// How long clients send requests [default: 60]
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]

@@ -26,6 +26,7 @@ pub const WORKLOADS: [&str; 10] = [
 pub struct Options {
     pub workload: Option<String>,
     pub node_count: Option<u32>,
+    pub nodes: Option<Vec<String>>,
     pub time_limit: Option<Span>,
     pub rate: Option<f64>,
     pub concurrency: Option<Concurrency>,
@@ -54,7 +55,7 @@ impl Options {
     }
 
     fn servers(&self) -> u32 {
-        self.node_count.unwrap_or(5)
+        self.node_count.or(self.nodes.as_ref().map(|names| names.len() as u32)).unwrap_or(5)
     }
 
     fn clients(&self) -> Option<u32> {
