@@ -1,7 +1,7 @@
 //! `faultlab explain faults`: what a `[[fault]]` can be, from the types that read it, each with a scenario to run.
 
 use super::files::carried;
-use super::layout::wrapped;
+use super::layout::{Table, width, wrapped};
 use super::list::{self, ScenarioRow};
 use super::output::{BOLD, DIM, styled};
 use super::text::{command, replay};
@@ -63,9 +63,13 @@ fn section(
     let mut out = format!("{}\n  {}\n", styled(BOLD, name), wrapped(about, "  "));
     settings(&mut out, &own);
     let _ = writeln!(out, "\n{}", styled(BOLD, choices));
-    for (name, about) in kinds {
-        let _ = writeln!(out, "  {name:<12} {}", wrapped(&about, &" ".repeat(15)));
-    }
+    out += &Table::list()
+        .indent(2)
+        .widths(&[12])
+        .gap(1)
+        .wrap(width())
+        .rows(kinds.into_iter().map(<[String; 2]>::from))
+        .to_string();
     let with = |row: &&ScenarioRow| std::fs::read_to_string(&row.file).is_ok_and(|text| text.contains(mark));
     for row in list::known(cx, scenarios).iter().filter(with) {
         example(cx, &mut out, row);

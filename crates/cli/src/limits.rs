@@ -3,13 +3,13 @@
 //! This is the only list of limits. Each entry takes its number from the constant that the check itself uses.
 
 use super::judge::inputs as judge;
+use super::layout::Table;
 use super::numbers::thousands;
 use super::output::{BOLD, styled};
 use faultlab_core::engine::Span;
 use faultlab_scenario::{
     LimitsTable, MAX_CLIENTS, MAX_SERVERS, MOST_BYTES, MOST_FAULTS, MOST_LEVELS, MOST_PROBLEMS, NetworkTable,
 };
-use std::fmt::Write as _;
 
 /// Something that has a limit.
 struct Limit {
@@ -58,15 +58,11 @@ fn limits() -> [(&'static str, Vec<Limit>); 4] {
 
 /// The limits as a table for people.
 pub(super) fn text() -> String {
-    let mut out = String::new();
-    for (section, limits) in limits() {
-        let gap = if out.is_empty() { "" } else { "\n" };
-        let _ = writeln!(out, "{gap}{}", styled(BOLD, section));
-        for Limit { what, most, beyond } in limits {
-            let _ = writeln!(out, "  {what:<35} {most:>25}  {beyond}");
-        }
-    }
-    out
+    let section = |(section, limits): (&str, Vec<Limit>)| {
+        let rows = limits.into_iter().map(|Limit { what, most, beyond }| [what.into(), most, beyond.into()]);
+        format!("{}\n{}", styled(BOLD, section), Table::list().left(&[0, 2]).widths(&[34, 25]).indent(2).rows(rows))
+    };
+    limits().map(section).join("\n")
 }
 
 /// The limits as JSON.

@@ -1,43 +1,38 @@
 //! Where results, notes and errors go.
 //!
 //! Titles, names and file names come from users, and a terminal obeys control characters. So everything passes through [`shown`], which
-//! writes such characters as their codes. Our own styles are marked by characters that mean nothing in any text, and become
-//! escape codes only there.
+//! writes such characters as their codes. Only there do our own styles become escape codes.
 
 use super::{Exit, mistakes};
-use anstyle::{AnsiColor, Style};
+use anstyle::AnsiColor;
 use faultlab_core::engine::printable::printable;
+use faultlab_render::text::{END, Style, is_mark};
 use faultlab_scenario::{Excerpt, Problem};
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 
-pub(super) const BOLD: Style = Style::new().bold();
-pub(super) const DIM: Style = Style::new().dimmed();
-pub(super) const GOOD: Style = AnsiColor::Green.on_default().bold();
-pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
-pub(super) const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
-
-const STYLES: [Style; 5] = [BOLD, DIM, GOOD, BAD, DOUBTFUL];
-
-/// Characters that Unicode keeps free for use within a program: one for the beginning of each style, and one for all ends.
-const BEGINS: [char; 5] = ['\u{fdd0}', '\u{fdd1}', '\u{fdd2}', '\u{fdd3}', '\u{fdd4}'];
-const ENDS: char = '\u{fdd5}';
-
-/// A text in a style, which is taken away again where there is no terminal.
-pub(super) fn styled(style: Style, text: &str) -> String {
-    let place = STYLES.iter().position(|known| *known == style).expect("styles are declared here");
-    format!("{}{text}{ENDS}", BEGINS[place])
-}
+pub(super) use faultlab_render::text::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
 
 /// The text as a terminal may have it: control characters as codes, marks as styles.
 fn shown(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 64);
     for letter in without_commands(&printable(text)).chars() {
-        match BEGINS.iter().position(|mark| *mark == letter) {
-            Some(place) => out.push_str(&STYLES[place].render().to_string()),
-            None if letter == ENDS => out.push_str(&anstyle::Reset.render().to_string()),
-            None => out.push(letter),
-        }
+        let style = match Style(letter) {
+            BOLD => anstyle::Style::new().bold(),
+            DIM => anstyle::Style::new().dimmed(),
+            GOOD => AnsiColor::Green.on_default().bold(),
+            BAD => AnsiColor::Red.on_default().bold(),
+            DOUBTFUL => AnsiColor::Yellow.on_default().bold(),
+            END => {
+                out += &anstyle::Reset.to_string();
+                continue;
+            }
+            _ => {
+                out.push(letter);
+                continue;
+            }
+        };
+        out += &style.to_string();
     }
     out
 }
@@ -66,11 +61,6 @@ pub(super) fn escaped(text: &str) -> Cow<'_, str> {
     // A literal string of TOML has no codes, and a scenario must run as it was written.
     let is_changed = text.parse::<toml::Table>().is_ok_and(|table| safe.parse().ok() != Some(table));
     if is_changed { text.into() } else { safe.into() }
-}
-
-/// Whether a character begins or ends a style.
-pub(super) fn is_mark(letter: char) -> bool {
-    BEGINS.contains(&letter) || letter == ENDS
 }
 
 /// GitHub Actions obeys a line that begins with `::`, and `##[` anywhere. One character of each is written as its code.

@@ -2,6 +2,7 @@
 //!
 //! - [`explorer`] puts a run into one page that a browser opens, and [`history_page`] a recorded history;
 //! - [`text`] translates what a terminal shows, and breaks it into lines;
+//! - [`document`] shows headings, facts, tables and notes in a terminal, as Markdown and as HTML;
 //! - `charts` draws timelines, gauges and the results of sweeps and studies;
 //! - `export` writes a trace as other tools want it: ShiViz, Perfetto, Mermaid, OpenTelemetry, SVG, CSV.
 //!
@@ -10,6 +11,7 @@
 #[cfg(feature = "charts")]
 pub mod charts;
 mod disturbances;
+pub mod document;
 pub mod explorer;
 #[cfg(feature = "charts")]
 pub mod export;

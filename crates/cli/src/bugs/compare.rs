@@ -2,7 +2,7 @@
 
 use super::table::facts;
 use super::{Arguments, our_fault, row, scenario};
-use crate::layout::Columns;
+use crate::layout::Table;
 use crate::numbers::thousands;
 use crate::output::{self, BOLD, DIM, styled};
 use crate::{Exit, interrupt};
@@ -52,7 +52,7 @@ fn expected(row: &Row) -> String {
 
 fn text(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> String {
     let orders: Vec<String> = arguments.compare.iter().map(ToString::to_string).collect();
-    let head = ["Planted".to_owned()].into_iter().chain(orders.iter().cloned()).collect();
+    let head = ["Planted".to_owned()].into_iter().chain(orders.iter().cloned());
     let cells = |line: &Line| {
         let first = &line.rows[0];
         let marked = |row: &Row| match row.against(first) {
@@ -60,14 +60,14 @@ fn text(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Stri
             Standing::Later => format!("{} -", expected(row)),
             Standing::Alike => format!("{}  ", expected(row)),
         };
-        [line.bug.name.to_owned()].into_iter().chain(line.rows.iter().map(marked)).collect()
+        [line.bug.name.to_owned()].into_iter().chain(line.rows.iter().map(marked)).collect::<Vec<_>>()
     };
-    let rows: Vec<Vec<String>> = [head].into_iter().chain(lines.iter().map(cells)).collect();
+
     let mut out = format!("{}\n\n", styled(DIM, &facts(arguments, pattern, &orders.join(" against "))));
     out.push_str(
         "Expected seeds, with 95 % confidence intervals; + and - where they lie apart from the first one's\n\n",
     );
-    out.push_str(&Columns::fit(&rows, 2, &[0]).with_head(&rows));
+    out.push_str(&Table::new(head).rows(lines.iter().map(cells)).to_string());
     out.push('\n');
     for (place, order) in orders.iter().enumerate().skip(1) {
         let Standings { sooner, later, alike, only, missed, factor } = standings(lines, place);

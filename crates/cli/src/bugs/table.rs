@@ -1,9 +1,9 @@
 //! The scoreboard as a table.
 
 use super::{Arguments, Line, Shrunk, Story};
-use crate::layout::Columns;
+use crate::layout::Table;
 use crate::numbers::{count, thousands};
-use crate::output::{BAD, DIM, GOOD, styled};
+use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use crate::sweep_report::percent;
 use faultlab_scenario::AnyPattern;
 use faultlab_search::explore::scoreboard::Row;
@@ -20,14 +20,12 @@ const FEW: usize = 10;
 pub(super) fn table(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> String {
     let head = if arguments.shrink { [&HEAD[..], &SHRUNK].concat() } else { HEAD.to_vec() };
     let of = |line: &Line| if arguments.shrink { [cells(line), sizes(line)].concat() } else { cells(line) };
-    let mut rows = vec![head.into_iter().map(str::to_owned).collect()];
-    rows.extend(lines.iter().map(of));
-    let columns = Columns::fit(&rows, 2, &[0, 6]);
+    let mut rows = Table::new(head).left(&[0, 6]).rows(lines.iter().map(of)).lines();
     let mut out = format!("{}\n\n", styled(DIM, &facts(arguments, pattern, &arguments.order.to_string())));
-    out += &columns.with_head(&rows[..1]);
-    for (Line { row, .. }, cells) in lines.iter().zip(&rows[1..]) {
+    out += &(styled(BOLD, &rows.remove(0)) + "\n");
+    for (Line { row, .. }, text) in lines.iter().zip(rows) {
         let is_wrong = row.bug.is_some() != (row.found().0 > 0);
-        let text = columns.line(cells);
+
         let _ = writeln!(out, "{}", if is_wrong { styled(BAD, &text) } else { text });
     }
     let (found, all) = tell(lines);

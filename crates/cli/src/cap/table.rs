@@ -1,8 +1,9 @@
 //! The results in numbers, for a terminal and as JSON.
 
+use crate::layout::Table;
 use crate::output::{BOLD, DIM, styled};
 use faultlab_core::engine::Span;
-use faultlab_ops::api::cap::{Availability, Experiment, OpOutcome, Run, give_up, latencies};
+use faultlab_ops::api::cap::{Availability, Experiment, OpOutcome, Run, Store, give_up, latencies};
 use serde_json::json;
 use std::fmt::Write as _;
 
@@ -12,30 +13,25 @@ pub(super) fn millis(latency: Option<Span>) -> String {
     tenths.map_or("none".into(), |tenths| format!("{}.{}ms", tenths / 10, tenths % 10))
 }
 
-pub(super) const COLUMNS: [&str; 8] =
-    ["minority", "majority", "refused", "stale", "overwritten", "lost", "read", "write"];
-
-/// The numbers of a store under these columns.
-pub(super) fn cells(it: &Experiment, run: &Run) -> Vec<String> {
-    let costs = OpOutcome::COSTS.map(|outcome| run.count(outcome).to_string());
-    [&Availability::of_sides(it, run).map(Availability::percent)[..], &costs, &latencies(it, run).map(millis)].concat()
+pub(super) fn table(it: &Experiment, runs: &[Run], name: fn(&Store) -> &str) -> Table {
+    let cells = |run: &Run| {
+        let answered = Availability::of_sides(it, run).map(Availability::percent);
+        let costs = OpOutcome::COSTS.map(|outcome| run.count(outcome).to_string());
+        [&[name(run.store).to_owned()][..], &answered, &costs, &latencies(it, run).map(millis)].concat()
+    };
+    Table::new(["Store", "minority", "majority", "refused", "stale", "overwritten", "lost", "read", "write"])
+        .groups(&[("", 1), ("answered meanwhile", 2), ("operations of the whole run", 4), ("latency before", 2)])
+        .widths(&[12, 10, 10, 11, 7, 13, 6, 11, 9])
+        .gap(0)
+        .rows(runs.iter().map(cells))
 }
 
 pub(super) fn text(it: &Experiment, runs: &[Run]) -> String {
-    let row = |name: &str, cells: &[String]| {
-        let cells = cells.iter().zip([10, 10, 11, 7, 13, 6, 11, 9]).map(|(cell, width)| format!("{cell:>width$}"));
-        format!("{name:12}{}", cells.collect::<String>())
-    };
     let operations = it.slots() * u64::from(it.clients());
     let (clients, timeout, seed) = (it.clients(), give_up(it), it.seed);
     let facts = format!("{clients} clients · {operations} operations for each store · timeout {timeout} · seed {seed}");
-    let groups = format!("{:>32}{:>37}{:>20}", "answered meanwhile", "operations of the whole run", "latency before");
-    let mut out = format!("{}\n{}\n\n", styled(BOLD, &it.headline()), styled(DIM, &facts));
-    let _ = writeln!(out, "{}\n{}", styled(DIM, &groups), styled(BOLD, &row("Store", &COLUMNS.map(str::to_owned))));
-    for run in runs {
-        let _ = writeln!(out, "{}", row(run.store.name, &cells(it, run)));
-    }
-    out.push('\n');
+    let table = table(it, runs, |store| store.name);
+    let mut out = format!("{}\n{}\n\n{table}\n", styled(BOLD, &it.headline()), styled(DIM, &facts));
     for outcome in OpOutcome::COSTS {
         let _ = writeln!(out, "{}", styled(DIM, &format!("{:14}{}", outcome.word(), outcome.meaning())));
     }

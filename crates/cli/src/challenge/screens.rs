@@ -2,29 +2,29 @@
 
 use super::Entry;
 use crate::Context;
-use crate::layout::{FACT, columns, fact, first_hints, one_line, wrapped};
+use crate::layout::{Cell, FACT, Table, columns, fact, first_hints, one_line, wrapped};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use faultlab_ops::api::challenge::{Brief, Goal, Grade, Outcome};
 use faultlab_render::text::Dictionary;
 use std::fmt::Write as _;
 
 pub(super) fn list(cx: &Context, all: &[Entry], words: &Dictionary) -> String {
-    let width = all.iter().map(|entry| entry.name.len()).max().unwrap_or(0);
-    let mut out = String::new();
+    let mut rows = Vec::new();
     let mut unsolved = Vec::new();
     for entry in all {
         let is_solved = entry.grade(cx).is_ok_and(|grade| grade.solved);
         let state = match (is_solved, entry.file.exists()) {
-            (true, _) => styled(GOOD, &padded(&words.tr("solved"), 7)),
-            (false, true) => padded(&words.tr("started"), 7),
-            (false, false) => "       ".to_owned(),
+            (true, _) => Cell::styled(GOOD, words.tr("solved")),
+            (false, true) => words.tr("started").into(),
+            (false, false) => Cell::default(),
         };
         if !is_solved {
             unsolved.push(&entry.name);
         }
-        let level = styled(DIM, &padded(&words.tr(entry.challenge.level.word()), 6));
-        let _ = writeln!(out, "{:width$}  {level}  {state}  {}", entry.name, words.tr(&entry.challenge.title));
+        let level = Cell::styled(DIM, words.tr(entry.challenge.level.word()));
+        rows.push([Cell::from(&entry.name), level, state, words.tr(&entry.challenge.title).into()]);
     }
+    let mut out = Table::list().widths(&[0, 6, 7]).rows(rows).to_string();
     let [solved, count] = [all.len() - unsolved.len(), all.len()].map(|count| count.to_string());
     let _ = write!(out, "\n{}", words.fill("{1} of {2} are solved in this folder.", &[&solved, &count]));
     if let Some(next) = unsolved.first() {
@@ -53,11 +53,10 @@ pub(super) fn brief(entry: &Entry, brief: &Brief, is_new: bool, words: &Dictiona
         (format!("faultlab run {file}"), words.tr("see what happens")),
         (format!("faultlab explain {}", challenge.page), words.tr("read about the pattern")),
     ];
-    let width = commands.iter().map(|(command, _)| command.len()).max().unwrap_or(0);
-    for (command, about) in commands {
-        let _ = writeln!(out, "  {command:width$}  {}", styled(DIM, &about));
-    }
-    out
+    out + &Table::list()
+        .indent(2)
+        .rows(commands.map(|(command, about)| [command.into(), Cell::styled(DIM, about)]))
+        .to_string()
 }
 
 fn goal(goal: &Goal, words: &Dictionary) -> String {

@@ -1,6 +1,6 @@
 //! `compare --same-faults`: the faults of one scenario in another, such as those of a model in real servers.
 
-use crate::layout::wrapped;
+use crate::layout::{self, wrapped};
 use crate::output::Failure;
 use crate::{Context, files, text};
 use faultlab_check::Verdict;
@@ -102,21 +102,20 @@ impl Figures {
 
 /// The figures of both sides over all seeds.
 pub(super) fn table(sides: &[Vec<Figures>; 2]) -> String {
-    let row = |name: &str, [one, other]: [String; 2]| format!("{name:<32}{one:<32}{other}\n");
+    let row = |name: &str, [one, other]: [String; 2]| [name.to_owned(), one, other];
     let times =
         |name, figure: fn(&Figures) -> Option<Span>| row(name, sides.each_ref().map(|runs| spread(runs, figure)));
     let passed =
         |runs: &Vec<Figures>| format!("{} of {}", runs.iter().filter(|run| run.has_passed).count(), runs.len());
-    [
+    let rows = [
         row("Mean (least to most)", ["A".into(), "B".into()]),
         row("runs that passed", sides.each_ref().map(passed)),
         times("median latency", |run| run.latency),
         times("first fault to next leader", |run| run.failover),
         times("longest time without a success", |run| run.outage),
-        doubts("A", &sides[0]),
-        doubts("B", &sides[1]),
-    ]
-    .concat()
+    ];
+    let table = layout::Table::list().widths(&[32, 32]).gap(0).rows(rows);
+    format!("{table}{}{}", doubts("A", &sides[0]), doubts("B", &sides[1]))
 }
 
 /// Why later seeds were not judged. The verdict of the first stands above the table.

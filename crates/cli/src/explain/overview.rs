@@ -1,7 +1,7 @@
 //! What fits one screen: all that can be explained, and a pattern of the simulator in brief.
 
 use crate::Context;
-use crate::layout::{FACT, columns, fact, wrapped};
+use crate::layout::{Cell, FACT, Table, fact, width, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_ops::book::Book;
 use faultlab_scenario::{AnyPattern, SettingInfo};
@@ -11,17 +11,14 @@ pub(super) const TOPICS: [&str; 7] = ["symptoms", "products", "scenario", "fault
 
 /// Every name but the aliases, by groups.
 pub(super) fn topics(cx: &Context, book: &Book) -> String {
-    let indent = " ".repeat(16);
-    let row = |name: &str, names: String| {
-        let gap = " ".repeat(indent.len().saturating_sub(columns(name)));
-        format!("{}{}\n", styled(BOLD, &format!("{name}{gap}")), wrapped(&names, &indent))
-    };
-    let groups: String = book.groups.iter().map(|group| row(&book.tr(&group.name), group.pages.join(", "))).collect();
+    let row = |name: &str, names: String| [Cell::styled(BOLD, book.tr(name)), names.into()];
+    let groups = book.groups.iter().map(|group| row(&group.name, group.pages.join(", ")));
     let patterns: Vec<&str> = cx.patterns.iter().map(|pattern| pattern.name()).collect();
     let more = book.tr("`faultlab explain NAME` explains one. It also knows other names (2pc), symptoms (charged twice), faults (one_way) and \
         properties (election-safety).");
-    let simulator = row(&book.tr("Simulator"), patterns.join(", "));
-    format!("{groups}{simulator}{}\n{}\n", row(&book.tr("Topics"), TOPICS.join(", ")), styled(DIM, &wrapped(&more, "")))
+    let others = [row("Simulator", patterns.join(", ")), row("Topics", TOPICS.join(", "))];
+    let table = Table::list().widths(&[16]).gap(0).wrap(width()).rows(groups.chain(others));
+    format!("{table}\n{}\n", styled(DIM, &wrapped(&more, "")))
 }
 
 /// A pattern's first paragraph, and the names of what it has.
@@ -43,8 +40,7 @@ pub(super) fn brief(pattern: &dyn AnyPattern, book: &Book) -> String {
         (format!("faultlab explain {name} --bugs"), book.tr("its planted bugs")),
         (format!("faultlab list {name}"), book.tr("its scenarios")),
     ];
-    let widest = more[0].0.len();
-    let more = more.map(|(command, about)| format!("{command:<widest$}  {}\n", styled(DIM, &about)));
+    let more = Table::list().rows(more.map(|(command, about)| [command.into(), Cell::styled(DIM, about)]));
     [
         format!(
             "{}: {}\n\n{}\n\n",
@@ -58,7 +54,7 @@ pub(super) fn brief(pattern: &dyn AnyPattern, book: &Book) -> String {
         fact(&book.tr("Bugs"), &some_of(pattern.bugs().iter().map(|bug| bug.name).collect())),
         fact(&book.tr("Studies"), &some_of(studies)),
         fact(&book.tr("In the book"), &some_of(pages.map(|page| page.id.as_str()).collect())),
-        format!("\n{}", more.concat()),
+        format!("\n{more}"),
     ]
     .concat()
 }

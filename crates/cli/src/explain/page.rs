@@ -1,7 +1,7 @@
 //! Pages and symptoms of the book's catalogue, on one screen each.
 
 use crate::Context;
-use crate::layout::{FACT, fact, wrapped};
+use crate::layout::{Cell, FACT, Table, fact, width, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
 use faultlab_ops::book::{Book, Cause, Entry, Page};
@@ -76,14 +76,8 @@ fn causes<'b>(book: &'b Book, symptom: &'b str) -> impl Iterator<Item = (&'b Pag
 fn of_symptom(cx: &Context, book: &Book, id: &str, full: bool) -> String {
     let mut out = format!("{}\n", styled(BOLD, &book.tr(&book.symptoms[id][0])));
     if causes(book, id).count() > CAUSES_ON_A_SCREEN && !full {
-        for (page, cause) in causes(book, id) {
-            let _ = writeln!(
-                out,
-                "  {} {}",
-                styled(BOLD, &format!("{:<19}", page.id)),
-                wrapped(&book.tr(&cause.cause), &" ".repeat(22))
-            );
-        }
+        let rows = causes(book, id).map(|(page, cause)| [Cell::styled(BOLD, &page.id), book.tr(&cause.cause).into()]);
+        out += &Table::list().indent(2).widths(&[19]).gap(1).wrap(width()).rows(rows).to_string();
         let more = book.dictionary.fill(
             "{1} has a check, a cure and a scenario for each cause.",
             &[&format!("`faultlab explain {id} --full`")],
@@ -102,15 +96,15 @@ fn of_symptom(cx: &Context, book: &Book, id: &str, full: bool) -> String {
 
 /// Several entries, a line each, with the name that explains it.
 pub(super) fn choices<'b>(book: &'b Book, entries: impl IntoIterator<Item = Entry<'b>>) -> String {
-    let mut out = String::new();
-    for entry in entries {
+    let rows = entries.into_iter().map(|entry| {
         let title = match entry {
             Entry::Page(page) => &page.name,
             Entry::Symptom(id) => &book.symptoms[id][0],
         };
-        let _ = writeln!(out, "  {} {}", styled(BOLD, &format!("{:<22}", entry.id())), book.tr(title));
-    }
-    format!("{out}\n{}\n", styled(DIM, &book.tr("`faultlab explain NAME` explains one of them.")))
+        [Cell::styled(BOLD, entry.id()), book.tr(title).into()]
+    });
+    let table = Table::list().indent(2).widths(&[22]).gap(1).rows(rows);
+    format!("{table}\n{}\n", styled(DIM, &book.tr("`faultlab explain NAME` explains one of them.")))
 }
 
 /// Entries that only share some words with a question.

@@ -1,7 +1,7 @@
 //! A pattern of the simulator in full: its essay, settings, properties, counters, gauges, studies, bugs and scenarios.
 
 use crate::Context;
-use crate::layout::wrapped;
+use crate::layout::{Table, wrapped};
 use crate::list;
 use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
@@ -35,16 +35,11 @@ pub(super) fn full(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> 
             styled(DIM, &wrapped(claim.why, "      "))
         );
     }
-    if !pattern.counters().is_empty() {
-        let _ = writeln!(out, "\n{}", styled(BOLD, "Counters"));
-        for counter in pattern.counters() {
-            let _ = writeln!(out, "  {:24}{}", counter.name, counter.about);
-        }
-    }
-    if !pattern.gauges().is_empty() {
-        let _ = writeln!(out, "\n{}", styled(BOLD, "Gauges, in the chart of that name"));
-        for (name, about) in pattern.gauges() {
-            let _ = writeln!(out, "  {name:24}{about}");
+    let counters = pattern.counters().iter().map(|counter| [counter.name, counter.about]).collect();
+    let gauges = Vec::from_iter(pattern.gauges().iter().map(|&(name, about)| [name, about]));
+    for (heading, rows) in [("Counters", counters), ("Gauges, in the chart of that name", gauges)] {
+        if !rows.is_empty() {
+            out += &format!("\n{}\n{}", styled(BOLD, heading), Table::list().indent(2).widths(&[24]).gap(0).rows(rows));
         }
     }
     let studies = pattern.studies().iter().map(|study| (study.name, study.about));

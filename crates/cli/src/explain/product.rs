@@ -1,7 +1,7 @@
 //! `faultlab explain PRODUCT`: what the profiles of a real product set, where each value comes from, and what differs.
 
 use crate::Context;
-use crate::layout::wrapped;
+use crate::layout::{Cell, Table, width, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_scenario::{ProfileInfo, ProfileValue};
 use serde::Serialize;
@@ -57,15 +57,20 @@ fn list(entries: &[Entry]) -> String {
     for entry in entries {
         products.entry(entry.info.product).or_default().push(entry);
     }
-    let mut out = String::from("Products\n");
+    let mut rows = Vec::new();
     for (product, entries) in products {
         for (place, Entry { pattern, info }) in entries.into_iter().enumerate() {
-            let name = format!("{:<14}", if place == 0 { product } else { "" });
-            let title = wrapped(info.title, &" ".repeat(32));
-            let _ = writeln!(out, "  {} {pattern:<14} {title}", styled(BOLD, &name));
+            rows.push([
+                Cell::styled(BOLD, if place == 0 { product } else { "" }),
+                Cell::from(*pattern),
+                info.title.into(),
+            ]);
         }
     }
-    out + "\n`faultlab explain PRODUCT` lists its values, their sources and the known differences.\n"
+    let table = Table::list().indent(2).widths(&[14, 14]).gap(1).wrap(width()).rows(rows);
+    format!(
+        "Products\n{table}\n`faultlab explain PRODUCT` lists its values, their sources and the known differences.\n"
+    )
 }
 
 fn page(Entry { pattern, info }: &Entry) -> String {

@@ -1,14 +1,12 @@
 //! `faultlab impact`: every single failure of an architecture, ranked by what it costs.
 //!
-//! `report`, `markdown` and `page` show the ranking in the same `words`. Each of its rows is written as a scenario too.
+//! `report` makes documents of the `words`. Each row of the ranking is written as a scenario too.
 
-mod markdown;
-mod page;
 pub(super) mod report;
 pub(super) mod words;
 
 use super::files::{self, Batch};
-use super::layout::wrapped;
+use super::layout::{Block, Document, wrapped};
 use super::{Context, Result, explorer, json, numbers, output, progress, text};
 use faultlab_check::Verdict;
 use faultlab_core::engine::{Share, Span};
@@ -110,7 +108,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
             )?;
             let text = match (is_json, is_markdown) {
                 (true, _) => json::line(&json::value(results::impact::Comparison::of(&comparison, folder))),
-                (_, true) => markdown::comparison(&comparison, verbose),
+                (_, true) => report::comment(&comparison, verbose).markdown(),
                 _ => report::comparison(&comparison, verbose),
             };
             let verdict = comparison.verdict();
@@ -120,7 +118,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
             let ranking = impact::impact(&loaded, &options, &mut progress::counting_runs(arguments.jobs))?;
             let text = match (is_json, is_markdown) {
                 (true, _) => json::line(&json::value(results::impact::Ranking::of(&ranking, folder))),
-                (_, true) => markdown::ranking(&ranking, verbose),
+                (_, true) => report::ranking(&ranking, verbose).markdown(),
                 _ => report::text(cx, &ranking, folder, verbose),
             };
             let verdict = if ranking.is_complete() { Verdict::Pass } else { Verdict::Unknown };
@@ -133,7 +131,8 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
     match &tolerance {
         _ if is_json => output::data(&text)?,
         Some((_, reason)) if is_markdown => {
-            output::data(&format!("{text}\n**Tolerance:** {}.\n", markdown::escaped(reason)))?
+            let tolerance = Document(vec![Block::Statement("Tolerance".into(), format!("{reason}."))]);
+            output::data(&format!("{text}\n{}", tolerance.markdown()))?
         }
         None if is_markdown => output::data(&text)?,
         Some((verdict, reason)) => {
@@ -150,7 +149,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
 
 fn write(cx: &Context, folder: &Path, ranking: &Ranking) -> Result<()> {
     let mut batch = Batch::new(cx, folder)?;
-    batch.put(PAGE, page::html(ranking))?;
+    batch.put(PAGE, report::page(ranking))?;
     batch.put("impact.json", json::pretty(&json::value(results::impact::Ranking::of(ranking, Some(Path::new(""))))))?;
     for row in ranking.rows.iter().chain(&ranking.events) {
         batch.put(&row.target.file, ranking.scenario(row)?.text(&[]))?;

@@ -1,147 +1,186 @@
-//! A ranking and a comparison as text.
+//! A ranking and a comparison as documents.
 
 use super::{PAGE, words};
-use crate::Context;
-use crate::layout::{Columns, FACT, fact, one_line, wrapped};
-use crate::numbers::{count, thousands};
-use crate::output::{BAD, BOLD, DIM, GOOD, styled};
-use crate::text;
+use crate::layout::{self, Block, Cell, Document, FACT, Table, fact, wrapped};
+use crate::numbers::{count, short, thousands};
+use crate::output::BAD;
+use crate::{Context, text};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Share;
-use faultlab_ops::impact::{Comparison, Difference, Fault, Ranking, Row, Scope};
+use faultlab_ops::impact::{Comparison, Fault, Loss, Ranking, Row, Scope};
 use std::fmt::Write as _;
 use std::path::Path;
 
 /// How many rows and events fit on a screen with the cures.
-pub(super) const SHOWN: usize = 10;
+const SHOWN: usize = 10;
 const EVENTS_SHOWN: usize = 5;
 
-/// The worst rows or all of them, and their cures. `folder` has the files that were written.
+/// The ranking for a terminal. `folder` has the files that were written.
 pub(crate) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -> String {
-    let shown = |most| if is_verbose { usize::MAX } else { most };
-    let mut out = format!("{}\n", styled(BOLD, &one_line(&ranking.title)));
-    let _ = writeln!(out, "{}\n", styled(DIM, &wrapped(&words::method(ranking), "")));
-    out += &aligned(&failures(ranking, shown(SHOWN)), ranking.rows.len().saturating_sub(shown(SHOWN)));
-    let _ =
-        writeln!(out, "\n{}\n", wrapped(&format!("Single points of failure: {}", words::single_points(ranking)), "  "));
-    out += &aligned(&events(ranking, shown(EVENTS_SHOWN)), ranking.events.len().saturating_sub(shown(EVENTS_SHOWN)));
-    ranking.rows.iter().chain(&ranking.events).filter(|row| !row.cures.is_empty()).for_each(|row| cures(&mut out, row));
-    out.push('\n');
-    out.extend(words::remarks(ranking).iter().map(|(about, remark)| fact(about, &wrapped(remark, FACT))));
+    let document = self::ranking(ranking, is_verbose);
+    let mut out = document.terminal(layout::width());
     if let (Some(folder), Some(worst)) = (folder, ranking.rows.first()) {
-        out.push_str(&fact("Details", &folder.join(PAGE).display().to_string()));
-        out.push_str(&fact("Run a row", &text::replay_written(cx, &folder.join(&worst.target.file))));
+        out.extend((!matches!(document.0.last(), Some(Block::Fact(..)))).then_some('\n'));
+        out += &fact("Details", &folder.join(PAGE).display().to_string());
+        out += &fact("Run a row", &text::replay_written(cx, &folder.join(&worst.target.file)));
     }
-    out.trim_end().to_owned() + "\n"
+    out
 }
 
-/// The cells of a table. The first row is its head.
-pub(super) type Table = Vec<Vec<String>>;
+/// The worst rows or all of them, and their cures.
+pub(super) fn ranking(ranking: &Ranking, is_verbose: bool) -> Document {
+    let shown = |most| if is_verbose { usize::MAX } else { most };
+    let mut blocks = vec![
+        Block::Heading(ranking.title.clone()),
+        Block::Note(words::method(ranking)),
+        failures(ranking, shown(SHOWN)),
+        single_points(ranking),
+        events(ranking, shown(EVENTS_SHOWN)),
+        Block::Cards(cures(ranking, 1)),
+    ];
+    blocks.extend(facts(words::remarks(ranking)));
+    Document(blocks)
+}
 
-/// The first rows of the ranking.
-pub(super) fn failures(ranking: &Ranking, most: usize) -> Table {
+/// The whole ranking, with the lines of every cure and a key to its numbers.
+pub(super) fn page(ranking: &Ranking) -> String {
+    let cures = cures(ranking, usize::MAX);
+    let mut blocks = vec![
+        Block::Heading(ranking.title.clone()),
+        Block::Note(format!("What every single failure costs, the worst first. {}", words::method(ranking))),
+        single_points(ranking),
+        failures(ranking, usize::MAX),
+        events(ranking, usize::MAX),
+        Block::Heading("Cures".into()),
+        if cures.is_empty() { Block::Note("None was tried.".into()) } else { Block::Cards(cures) },
+        Block::Heading("How to read this".into()),
+    ];
+    blocks.extend(facts(words::remarks(ranking)));
+    let key = format!(include_str!("key.txt"), watched = ranking.watched);
+    blocks.extend(key.split("\n\n").map(|paragraph| Block::Note(paragraph.into())));
+    Document(blocks).html(&format!("{}: the impact of every single failure", ranking.title), "en")
+}
+
+fn facts(remarks: Vec<(&str, String)>) -> impl Iterator<Item = Block> {
+    remarks.into_iter().map(|(about, remark)| Block::Fact(about.into(), remark))
+}
+
+fn single_points(ranking: &Ranking) -> Block {
+    Block::Statement("Single points of failure".into(), words::single_points(ranking))
+}
+
+/// The first of some items, each of which may take several lines.
+fn table<T>(head: &[&str], items: &[T], most: usize, lines: impl Fn(&T) -> Vec<Vec<Cell>>) -> Block {
+    let table = Table::new(head.iter().copied()).gap(3).left_out(items.len().saturating_sub(most));
+    Block::Table(table.rows(items.iter().take(most).flat_map(lines)))
+}
+
+fn failures(ranking: &Ranking, most: usize) -> Block {
     let head = ["Requests lost if"].into_iter().chain(Fault::ALL.iter().map(|fault| fault.name())).chain(["recovery"]);
-    let lines = ranking.rows.iter().take(most).flat_map(|row| lines(row, row.target.label(), &[words::recovery(row)]));
-    [head.map(str::to_owned).collect()].into_iter().chain(lines).collect()
+    table(&Vec::from_iter(head), &ranking.rows, most, |row| {
+        let badge = row.is_single_point().then_some("single point of failure");
+        lines(row, Cell { badge, ..row.target.label().into() }, None)
+    })
 }
 
-/// The first of its events.
-pub(super) fn events(ranking: &Ranking, most: usize) -> Table {
-    let head = ["In an ordinary week", "lost", "requests", "recovery"].map(str::to_owned).to_vec();
-    let event =
-        |row| lines(row, words::event(ranking, row), &[thousands(Row::worst(row).1.lost), words::recovery(row)]);
-    [head].into_iter().chain(ranking.events.iter().take(most).flat_map(event)).collect()
+fn events(ranking: &Ranking, most: usize) -> Block {
+    table(&["In an ordinary week", "lost", "requests", "recovery"], &ranking.events, most, |row| {
+        lines(row, words::event(ranking, row).into(), Some(thousands(row.worst().1.lost).into()))
+    })
 }
 
-fn lines(row: &Row, label: String, last: &[String]) -> Table {
+fn lines(row: &Row, label: Cell, requests: Option<Cell>) -> Vec<Vec<Cell>> {
+    let label = Cell { link: Some(row.target.file.clone()), ..label };
+    let recovery = Cell { style: row.losses().any(Loss::is_lasting).then_some(BAD), ..words::recovery(row).into() };
     let line = |line: words::Line| {
-        let cells = line.shares.iter().map(|(share, loss)| words::cell(*share, loss));
+        let cells = line.shares.into_iter().map(cell);
         match line.part {
-            Some(part) => [format!("  {}", words::whose(part))].into_iter().chain(cells).collect(),
-            None => [label.clone()].into_iter().chain(cells).chain(last.iter().cloned()).collect(),
+            Some(part) => [format!("  {}", words::whose(part)).into()].into_iter().chain(cells).collect(),
+            None => {
+                [label.clone()].into_iter().chain(cells).chain(requests.clone()).chain([recovery.clone()]).collect()
+            }
         }
     };
     words::lines(row).into_iter().map(line).collect()
 }
 
-/// The first of some differences.
-pub(super) fn differences(head: &str, differences: &[Difference], most: usize) -> Table {
-    let rows = differences.iter().take(most).map(|difference| words::difference(difference).to_vec());
-    [[head, "before", "now"].map(str::to_owned).to_vec()].into_iter().chain(rows).collect()
-}
-
-fn aligned(table: &Table, left_out: usize) -> String {
-    let more = (left_out > 0).then(|| styled(DIM, &format!("and {left_out} more; --verbose shows all")) + "\n");
-    Columns::fit(table, 3, &[0]).with_head(table) + &more.unwrap_or_default()
-}
-
-/// The best cure with its lines, and the names of the others that help.
-fn cures(out: &mut String, row: &Row) {
-    let _ = writeln!(out, "\n{}", styled(BOLD, &words::failure(row)));
-    for (number, tried) in row.helpful().enumerate() {
-        let cure = &tried.cure;
-        let name = if number == 0 { cure.name.to_owned() } else { words::with_timeout(cure) };
-        let _ = writeln!(
-            out,
-            "  {} {}",
-            styled(GOOD, "✓"),
-            wrapped(&format!("{name}: {}", words::effect(row, tried)), "    ")
-        );
-        if number > 0 {
-            continue;
-        }
-        let mut indented = |text: &str| text.lines().for_each(|line| _ = writeln!(out, "      {line}"));
-        indented(&cure.pasted());
-        // As comments, these may be pasted with the rest.
-        indented(
-            &cure
-                .caveat
-                .iter()
-                .map(|caveat| format!("# {}", wrapped(caveat, FACT).replace(FACT, "# ")))
-                .collect::<String>(),
-        );
-        if !cure.manifests.is_empty() {
-            let _ = writeln!(out, "   In your own files:");
-            cure.manifests.iter().flat_map(|change| change.lines()).for_each(|line| _ = writeln!(out, "      {line}"));
-        }
+fn cell((share, loss): (Share, &Loss)) -> Cell {
+    let [lost, late] = [loss.lost, loss.late].map(thousands);
+    let p99 = loss.p99.map_or("none".to_owned(), short);
+    let mut hint = format!("{lost} requests lost, {late} of them late; p99 of all answers {p99}");
+    if !loss.guessed.is_empty() {
+        hint += &format!("; guessed: {}", loss.guessed.join(", "));
     }
-    let useless = Some(words::useless(row)).filter(|names| !names.is_empty() && row.helpful().next().is_none());
-    for line in words::harmful(row).chain(useless.map(|names| format!("no help: {names}"))) {
-        let _ = writeln!(out, "  {} {}", styled(BAD, "✗"), wrapped(&line, "    "));
-    }
+    Cell { bar: Some((share.as_ppm().div_ceil(10_000), hint)), ..words::cell(share, loss).into() }
 }
 
-/// What has become worse, and what better.
+/// A card for each row whose cures were tried. So many of its best cures come with their lines.
+fn cures(ranking: &Ranking, detailed: usize) -> Vec<Document> {
+    let card = |row: &Row| {
+        let mut blocks = vec![Block::Heading(words::failure(row))];
+        for (number, tried) in row.helpful().enumerate() {
+            let cure = &tried.cure;
+            let name = if number < detailed { cure.name.to_owned() } else { words::with_timeout(cure) };
+            blocks.push(Block::Item(Some(true), format!("{name}: {}", words::effect(row, tried))));
+            if number < detailed {
+                // As a comment, the caveat may be pasted with the rest.
+                let caveat =
+                    cure.caveat.iter().map(|caveat| format!("# {}", wrapped(caveat, FACT).replace(FACT, "# ")));
+                let code = cure.pasted().lines().map(str::to_owned).chain(caveat).collect::<Vec<_>>();
+                blocks.push(Block::Code("", code.join("\n")));
+                let manifests = Vec::from_iter(cure.manifests.iter().flat_map(|change| change.lines()));
+                blocks.extend((!manifests.is_empty()).then(|| Block::Code("In your own files:", manifests.join("\n"))));
+            }
+        }
+        let useless = Some(words::useless(row)).filter(|names| !names.is_empty() && row.helpful().count() < detailed);
+        let failed = words::harmful(row).chain(useless.map(|names| format!("no help: {names}")));
+        blocks.extend(failed.map(|text| Block::Item(Some(false), text)));
+        Document(blocks)
+    };
+    ranking.rows.iter().chain(&ranking.events).filter(|row| !row.cures.is_empty()).map(card).collect()
+}
+
+/// What has become worse, and what better. The verdict comes last, where the eye is when the command ends.
 pub(super) fn comparison(comparison: &Comparison, is_verbose: bool) -> String {
+    let mut blocks = vec![Block::Heading(comparison.title.clone())];
+    blocks.extend(method(comparison));
+    blocks.extend(differences(comparison, "Worse even without a fault", is_verbose));
+    blocks.extend(causes(comparison).flat_map(|(fault, cause)| [Block::Heading(fault), Block::Item(None, cause)]));
+    blocks.extend(facts(words::remarks_on(comparison)));
+    let text = Document(blocks).terminal(layout::width());
+    format!("{text}\n{} {}\n", text::verdict(comparison.verdict()), summary(comparison))
+}
+
+/// The same for a pull request, whose reader begins at the top.
+pub(super) fn comment(comparison: &Comparison, is_verbose: bool) -> Document {
+    let mut blocks = vec![Block::Heading(format!("{}: {}", comparison.title, summary(comparison)))];
+    blocks.extend(differences(comparison, "Even without a fault", is_verbose));
+    blocks.extend(causes(comparison).map(|(fault, cause)| Block::Statement(fault, cause)));
+    blocks.extend(method(comparison));
+    blocks.extend(facts(words::remarks_on(comparison)));
+    Document(blocks)
+}
+
+fn method(comparison: &Comparison) -> Option<Block> {
+    comparison.ranking.as_ref().map(|ranking| Block::Note(words::method(ranking)))
+}
+
+fn differences(comparison: &Comparison, without_faults: &str, is_verbose: bool) -> Vec<Block> {
     let most = if is_verbose { usize::MAX } else { SHOWN };
-    let mut out = format!("{}\n", styled(BOLD, &one_line(&comparison.title)));
-    if let Some(ranking) = &comparison.ranking {
-        let _ = writeln!(out, "{}", styled(DIM, &wrapped(&words::method(ranking), "")));
-    }
-    if let Some(decline) = &comparison.without_faults {
-        let _ = writeln!(out, "\n{}", wrapped(&format!("Worse even without a fault: {decline}"), "  "));
-    }
-    for (head, all) in [("More is lost if", &comparison.worse), ("Less is lost if", &comparison.better)] {
-        if !all.is_empty() {
-            let _ = write!(out, "\n{}", aligned(&differences(head, all, most), all.len().saturating_sub(most)));
-        }
-    }
-    for (happening, cause) in causes(comparison) {
-        let _ = writeln!(out, "\n{}\n  {}", styled(BOLD, &format!("If {happening}")), wrapped(cause, "  "));
-    }
-    let remarks = words::remarks_on(comparison);
-    out.extend((!remarks.is_empty()).then_some('\n'));
-    out.extend(remarks.iter().map(|(about, remark)| fact(about, &wrapped(remark, FACT))));
-    let _ = writeln!(out, "\n{} {}", text::verdict(comparison.verdict()), summary(comparison));
-    out
+    let decline = comparison.without_faults.clone().map(|decline| Block::Statement(without_faults.into(), decline));
+    let tables = [("More is lost if", &comparison.worse), ("Less is lost if", &comparison.better)];
+    let tables = tables.into_iter().filter(|(_, all)| !all.is_empty()).map(|(head, all)| {
+        table(&[head, "before", "now"], all, most, |it| vec![words::difference(it).map(Cell::from).into()])
+    });
+    decline.into_iter().chain(tables).collect()
 }
 
 /// The worst differences, each with its cause.
-pub(super) fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, &str)> {
-    comparison.worse.iter().filter_map(|it| Some((words::change(it), it.cause.as_deref()?))).take(3)
+fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, String)> {
+    comparison.worse.iter().filter_map(|it| Some((format!("If {}", words::change(it)), it.cause.clone()?))).take(3)
 }
 
-pub(super) fn summary(comparison: &Comparison) -> String {
+fn summary(comparison: &Comparison) -> String {
     match comparison.worse.len() as u64 {
         _ if comparison.without_faults.is_some() => "it is worse even without a fault".to_owned(),
         0 if comparison.is_complete && comparison.mended.is_some() => "it works again".to_owned(),

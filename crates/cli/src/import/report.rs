@@ -1,6 +1,6 @@
 //! What the user is told about an import: what was left out, what was guessed, and how well the scenario fits.
 
-use crate::layout::{FACT, fact, wrapped};
+use crate::layout::{FACT, Table, fact, wrapped};
 use crate::numbers::{count, short};
 use crate::output::{DOUBTFUL, styled};
 use faultlab_core::engine::Span;
@@ -85,15 +85,14 @@ pub(crate) fn checks(imported: &Imported, Verification { trials, comparison, .. 
 
 /// How much each guess changes what happens when a service is slow.
 fn tried(imported: &Imported, trials: &Trials) -> String {
-    let mut table = format!("if {} is 20 times slower for 10 of 15 seconds:", imported.slowed());
-    let mut row = |assumed: &str, otherwise: &str, failed: &str, p99: &str| {
-        let _ = write!(table, "\n{FACT}{assumed:35}{otherwise:21}{failed:>7}{p99:>9}");
-    };
-    row("guess", "tried instead", "failed", "p99");
-    row("all as imported", "", &percent(trials.usual.errors), &time(trials.usual.p99));
-    for (guess, seen) in &trials.guesses {
-        row(&guess.assumed, guess.otherwise, &percent(seen.errors), &time(seen.p99));
-    }
+    let guesses = trials.guesses.iter().map(|(guess, seen)| (&*guess.assumed, guess.otherwise, seen));
+    let rows = [("all as imported", "", &trials.usual)].into_iter().chain(guesses);
+    let rows =
+        rows.map(|(assumed, otherwise, seen)| [assumed.into(), otherwise.into(), percent(seen.errors), time(seen.p99)]);
+    let table =
+        Table::new(["guess", "tried instead", "failed", "p99"]).left(&[0, 1]).widths(&[35, 21, 7, 9]).gap(0).rows(rows);
+    let mut lines = vec![format!("if {} is 20 times slower for 10 of 15 seconds:", imported.slowed())];
+    lines.extend(table.lines());
     let sentence = match trials.most_important() {
         Some((guess, effect)) => {
             let what = if effect == Effect::Errors { "how many requests fail" } else { "the p99" };
@@ -101,7 +100,8 @@ fn tried(imported: &Imported, trials: &Trials) -> String {
         }
         None => "None of these changes the answer by itself.".to_owned(),
     };
-    fact("Tried", &format!("{table}\n{FACT}{}", wrapped(&sentence, FACT)))
+    lines.push(wrapped(&sentence, FACT));
+    fact("Tried", &lines.join(&format!("\n{FACT}")))
 }
 
 /// What was recorded beside what the scenario does.
@@ -114,15 +114,15 @@ fn compared(comparison: &Comparison) -> String {
         (Measure::P50, "p50", time(recorded.p50), time(simulated.p50)),
         (Measure::P99, "p99", time(recorded.p99), time(simulated.p99)),
     ];
-    let mut table = format!("{:8}{:>10}{:>11}", "", "recorded", "simulated");
+    let mut table = Table::new(["", "recorded", "simulated"]).widths(&[8, 10, 11]).gap(0);
     let mut differing = Vec::new();
     for (measure, name, recorded, simulated) in rows {
         let differs = comparison.differs(measure);
         let mark = if differs { format!("  {}", styled(DOUBTFUL, "differs")) } else { String::new() };
-        let _ = write!(table, "\n{FACT}{name:8}{recorded:>10}{simulated:>11}{mark}");
+        table = table.rows([[name.into(), recorded, simulated, mark]]);
         differing.extend(differs.then_some(name));
     }
-    let mut text = fact("Checked", &table);
+    let mut text = fact("Checked", &table.lines().join(&format!("\n{FACT}")));
     if !differing.is_empty() {
         let cure = match recorded.requests {
             Some(requests) if requests < FEW => {

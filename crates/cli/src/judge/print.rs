@@ -1,7 +1,7 @@
 //! What `faultlab judge` prints: a verdict and its reasons for each file, a table for several, or lines of JSON.
 
 use crate::Exit;
-use crate::layout::Columns;
+use crate::layout::Table;
 use crate::output::{BAD, DIM, DOUBTFUL, GOOD, styled};
 use faultlab_check::Verdict;
 use faultlab_history::judgement::{Assessment, Criterion, Judged, Request, Subject};
@@ -52,7 +52,7 @@ pub(super) fn json(path: &Path, assessment: &Assessment, request: &Request) -> S
 
 /// The verdicts of several files.
 pub(super) fn table(rows: &[Row]) -> String {
-    let mut table = vec![["Verdict", "History", "model", "operations"].map(str::to_owned).to_vec()];
+    let mut table = Vec::new();
     for Row { path, outcome } in rows {
         let path = path.display().to_string();
         table.push(match outcome {
@@ -62,7 +62,10 @@ pub(super) fn table(rows: &[Row]) -> String {
             }
         });
     }
-    let mut out = format!("\n{}", Columns::fit(&table, 2, &[0, 1]).at_least(&[9, 0, 12]).with_head(&table));
+    let models = table.iter().filter_map(|row| row.get(2)).map(String::len).fold(12, usize::max);
+    let table =
+        Table::new(["Verdict", "History", "model", "operations"]).left(&[0, 1]).widths(&[9, 0, models]).rows(table);
+    let mut out = format!("\n{table}");
     let count = |wanted: Verdict| {
         let is = |row: &&Row| row.outcome.as_ref().is_ok_and(|judged| judged.judgement.verdict == wanted);
         rows.iter().filter(is).count()

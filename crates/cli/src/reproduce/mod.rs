@@ -5,15 +5,15 @@
 mod charts;
 mod sheet;
 
-use super::output::{self, BOLD, DIM, Failure, styled};
+use super::output::{self, BOLD, DIM, Failure};
 use super::{Context, Exit, progress};
-use crate::layout::wrapped;
+use crate::layout::{Cell, Table, width};
 use crate::numbers::jobs;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_ops::api::results::study::Sheet;
 use faultlab_scenario::nearest;
 use faultlab_scenario::study::{Model, Study, Values};
-use std::fmt::Write as _;
+
 use std::path::PathBuf;
 
 /// Repeat published measurements, and compare the results
@@ -161,20 +161,15 @@ fn defaults(cx: &Context, name: &str) -> Vec<String> {
 }
 
 fn list(cx: &Context) -> String {
-    let mut out = String::new();
-    let all = all(cx);
-    let width = all.iter().map(|known| known.name().len()).max().unwrap_or(0);
-    let indent = " ".repeat(width + 2);
-    for known in all {
-        let (name, about) = (known.name(), wrapped(known.about(), &indent));
-        let _ = writeln!(out, "{}{}  {about}", styled(BOLD, name), " ".repeat(width - name.len()));
-        let defaults = defaults(cx, name);
-        if !defaults.is_empty() {
-            let text = wrapped(&format!("--set {}", defaults.join(" ")), &indent);
-            let _ = writeln!(out, "{indent}{}", styled(DIM, &text));
-        }
+    let mut rows = Vec::new();
+    for known in all(cx) {
+        rows.push([Cell::styled(BOLD, known.name()), known.about().into()]);
+        let defaults = defaults(cx, known.name());
+        rows.extend(
+            (!defaults.is_empty()).then(|| ["".into(), Cell::styled(DIM, format!("--set {}", defaults.join(" ")))]),
+        );
     }
-    out
+    Table::list().wrap(width()).rows(rows).to_string()
 }
 
 fn list_json(cx: &Context) -> String {

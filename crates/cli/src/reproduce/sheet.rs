@@ -1,6 +1,6 @@
 //! What was expected and what was measured, as a table.
 
-use crate::layout::{Columns, wrapped};
+use crate::layout::{Table, width, wrapped};
 use crate::numbers::count;
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
 use faultlab_ops::api::results::study::{Part, Sheet, word};
@@ -61,9 +61,7 @@ pub(super) fn table(sheet: &Sheet) -> String {
     for part in &sheet.parts {
         let trials = format!("({})", count(part.measured.trials.into(), "trial"));
         let _ = writeln!(out, "\n{} {}", styled(BOLD, &part.measured.case), styled(DIM, &trials));
-        let rows = rows(part);
-        let columns = Columns::fit(&rows, 2, &[0, 1, 2, 3, 4, 5]);
-        out.extend(rows.iter().map(|row| format!("  {}\n", columns.line(row))));
+        out += &Table::list().indent(2).rows(rows(part)).to_string();
         if !part.remark().is_empty() {
             let _ = writeln!(out, "    {}", styled(DIM, &wrapped(part.remark(), "    ")));
         }
@@ -73,14 +71,9 @@ pub(super) fn table(sheet: &Sheet) -> String {
 
 /// The parameters with their values, and what else they can be.
 fn parameters(values: &Values) -> String {
-    let mut out = format!("{}\n", styled(BOLD, "Parameters, for --set"));
-    let rows: Vec<_> =
-        values.written().map(|(parameter, value)| (format!("{}={value}", parameter.name), parameter)).collect();
-    let width = rows.iter().map(|(text, _)| text.chars().count()).max().unwrap_or(0);
-    for (text, parameter) in rows {
+    let rows = values.written().map(|(parameter, value)| {
         let (least, most) = (parameter.write(parameter.least), parameter.write(parameter.most));
-        let about = wrapped(&format!("{}, from {least} to {most}", parameter.about), &" ".repeat(width + 4));
-        let _ = writeln!(out, "  {text}{}  {about}", " ".repeat(width - text.chars().count()));
-    }
-    out
+        [format!("{}={value}", parameter.name), format!("{}, from {least} to {most}", parameter.about)]
+    });
+    format!("{}\n{}", styled(BOLD, "Parameters, for --set"), Table::list().indent(2).wrap(width()).rows(rows))
 }

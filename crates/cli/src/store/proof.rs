@@ -2,13 +2,13 @@
 
 use super::check::{Checker, save};
 use crate::files::{Batch, Place};
-use crate::layout::fact;
+use crate::layout::{Block, Document, Table, fact};
 use crate::numbers::thousands;
 use crate::output::{self, GOOD, styled};
 use crate::{Exit, Result, files};
 use faultlab_core::engine::Time;
 use faultlab_ops::store::{PROOF_SEEDS, counted};
-use faultlab_render::export::escaped;
+
 use faultlab_render::text::Dictionary;
 use faultlab_search::explore::outcome::Outcome;
 use std::collections::BTreeMap;
@@ -27,10 +27,10 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
         batch.without(PAGE);
         batch.finish()?;
     }
-    let mut stages = String::new();
+    let mut stages = Vec::new();
     for stage in &track.stages {
         match checker.run_stage(stage, stage.sweep.seeds)? {
-            Ok(runs) => stages += &row(&stage.title(words), runs.len() as u64),
+            Ok(runs) => stages.push([stage.title(words), thousands(runs.len() as u64)]),
             Err(exit) => return Ok(exit),
         }
     }
@@ -59,7 +59,7 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     let numbers = [survived, runs.len() as u64].map(thousands);
     let headline =
         words.fill("This store has survived {1} crashes and partitions in {2} runs.", &[&numbers[0], &numbers[1]]);
-    files::write_at(checker.cx, &place, Place::Results, page(&headline, &stages, &runs, wanted, words))?;
+    files::write_at(checker.cx, &place, Place::Results, page(&headline, stages, &runs, wanted, words))?;
     output::result(&format!(
         "\n{}\n{}",
         styled(GOOD, &headline),
@@ -68,35 +68,32 @@ pub(super) fn prove(checker: &Checker, wanted: u64) -> Result {
     Ok(Exit::Passed)
 }
 
-fn row(name: &str, number: u64) -> String {
-    format!("<tr><th scope=\"row\">{}</th><td>{}</td></tr>\n", escaped(name), thousands(number))
-}
-
-fn page(headline: &str, stages: &str, runs: &[Outcome], wanted: u64, words: &Dictionary) -> String {
+fn page(headline: &str, stages: Vec<[String; 2]>, runs: &[Outcome], wanted: u64, words: &Dictionary) -> String {
     let mut faults = BTreeMap::<&str, u64>::new();
     for (kind, count) in runs.iter().flat_map(|outcome| &outcome.troubles) {
         *faults.entry(kind).or_default() += count;
     }
-    format!(
-        include_str!("proof.html"),
-        lang = if words.is_empty() { "en" } else { "zh-CN" },
-        style = include_str!("../page.css"),
-        headline = headline,
-        meaning = words.tr(
+    let meaning =  words.tr(
             "In each run its servers followed Raft's rules, its clients got linearizable answers, each write took effect once, \
              and it recovered when the faults were over. That is strong evidence, but other seeds may still find a mistake."
-        ),
-        explore = words.tr("Play the run with the most crashes and partitions"),
-        fault = words.tr("Kind of fault"),
-        times = words.tr("Times"),
-        faults = faults.iter().map(|(kind, count)| row(kind, *count)).collect::<String>(),
-        stage = words.tr("Stage"),
-        passed = words.tr("Runs passed"),
-        stages = stages,
-        repeat = words.fill(
+        );
+    let repeat =  words.fill(
             "With Faultlab {1} and the same program, this command repeats all runs. The summary has the digests of the program's files.",
             &[env!("CARGO_PKG_VERSION")]
-        ),
-        wanted = wanted,
-    )
+        );
+    let faults = faults.into_iter().map(|(kind, count)| [kind.to_owned(), thousands(count)]);
+    let links = [
+        (words.tr("Play the run with the most crashes and partitions"), "report.html#cluster"),
+        ("summary.json".into(), "summary.json"),
+    ];
+    let page = Document(vec![
+        Block::Heading(headline.into()),
+        Block::Note(meaning),
+        Block::Table(Table::new([words.tr("Kind of fault"), words.tr("Times")]).rows(faults)),
+        Block::Table(Table::new([words.tr("Stage"), words.tr("Runs passed")]).rows(stages)),
+        Block::Heading(format!("faultlab store prove --faults {wanted}")),
+        Block::Note(repeat),
+        Block::Links(links.map(|(label, address)| (label, address.into())).into()),
+    ]);
+    page.html(headline, if words.is_empty() { "en" } else { "zh-CN" })
 }

@@ -1,7 +1,7 @@
 //! A sweep with all its numbers: every class, property, example and distribution.
 
 use super::{MEASURES, Shown, head, is_nothing, measure, measures, share};
-use crate::layout::wrapped;
+use crate::layout::{Table, wrapped};
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, styled};
 use crate::run::CARDS;
@@ -38,21 +38,13 @@ pub(super) fn text(shown: &Shown<'_>) -> String {
 }
 
 fn classes(out: &mut String, tally: &Tally) {
-    let head = format!("  {:<10}{:>9}{:>9}{:>9}  {:<8}", "Class", "seeds", "failed", "unknown", "failure rate");
-    let _ = writeln!(out, "{}", styled(BOLD, &head[2..]));
-    let row = |out: &mut String, name: &str, verdicts: Verdicts| {
-        let Verdicts { seeds, failed, unknown, .. } = verdicts;
-        let [seeds_text, failed_text, unknown] = [seeds, failed, unknown].map(thousands);
-        let share = share(failed, seeds);
-        let _ = writeln!(out, "  {name:<8}{seeds_text:>9}{failed_text:>9}{unknown:>9}  {share}");
-    };
-    for (class, verdicts) in tally.classes() {
-        row(out, class.word(), *verdicts);
-    }
-    if tally.classes().len() > 1 {
-        row(out, "all", tally.verdicts());
-    }
-    let _ = writeln!(out);
+    let all = (tally.classes().len() > 1).then(|| ("all", tally.verdicts()));
+    let classes = tally.classes().iter().map(|(class, verdicts)| (class.word(), *verdicts)).chain(all);
+    let rows = classes.map(|(name, Verdicts { seeds, failed, unknown, .. })| {
+        [format!("  {name}"), thousands(seeds), thousands(failed), thousands(unknown), share(failed, seeds)]
+    });
+    let table = Table::new(["Class", "seeds", "failed", "unknown", "failure rate"]).left(&[0, 4]);
+    let _ = writeln!(out, "{}", table.widths(&[10, 7, 7, 7]).rows(rows));
 }
 
 fn properties(out: &mut String, tally: &Tally) {
@@ -146,26 +138,13 @@ fn never(out: &mut String, shown: &Shown<'_>) {
 fn distributions(out: &mut String, tally: &Tally) {
     let measures = measures(tally);
     let width = measures.iter().map(|(name, _)| measure(name).0.len()).max().unwrap_or(0);
-    let head = format!(
-        "{:width$}{:>12}{:>12}{:>12}{:>12}{:>12}",
-        "Over seeds",
-        "p1",
-        "p50",
-        "p90",
-        "p99",
-        "max",
-        width = width + 2
-    );
-    let _ = writeln!(out, "{}", styled(BOLD, &head));
-    for (name, Measured { all: histogram, .. }) in measures {
+    let rows = measures.into_iter().map(|(name, Measured { all, .. })| {
         let (name, write) = measure(name);
-        let _ = write!(out, "  {name:width$}");
-        for per_mille in [10, 500, 900, 990, 1000] {
-            let number = histogram.quantile(per_mille).map_or("none".into(), |value| write(value.as_nanos()));
-            let _ = write!(out, "{number:>12}");
-        }
-        let _ = writeln!(out);
-    }
+        let number = |per_mille| all.quantile(per_mille).map_or("none".into(), |value| write(value.as_nanos()));
+        [format!("  {name}")].into_iter().chain([10, 500, 900, 990, 1000].map(number))
+    });
+    let table = Table::new(["Over seeds", "p1", "p50", "p90", "p99", "max"]);
+    *out += &table.widths(&[width + 2, 12, 12, 12, 12, 12]).gap(0).rows(rows).to_string();
     let nothing = tally.distributions().filter(|(name, measured)| !MEASURES.contains(name) && is_nothing(measured));
     let nothing: Vec<&str> = nothing.map(|(name, _)| name).collect();
     if !nothing.is_empty() {

@@ -5,13 +5,13 @@ use super::{
     unpromised_line, uptime, verdict,
 };
 use crate::Context;
-use crate::layout::{self, wrapped};
+use crate::layout::{self, Table, wrapped};
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_check::PropertyStatus;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::KindCounts;
-use faultlab_scenario::{AnyScenario, Expectation, FaultReport, PropertyReport, Purpose, RunReport, Status};
+use faultlab_scenario::{AnyScenario, FaultReport, PropertyReport, Purpose, RunReport, Status};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
@@ -93,22 +93,11 @@ fn expectations(out: &mut String, report: &RunReport) {
         return;
     }
     let _ = writeln!(out, "{}", styled(BOLD, "Expectations"));
-    let wanted = |expectation: &Expectation| format!("{} {}", expectation.name, expectation.bound);
-    let width = report.expectations.iter().map(|expectation| wanted(expectation).chars().count()).max().unwrap_or(0);
-    for expectation in &report.expectations {
-        let was = match expectation.status {
-            Status::Unknown => "so far it is",
-            _ => "it was",
-        };
-        let _ = writeln!(
-            out,
-            "  {} {:width$}  {was} {}",
-            mark(expectation.status),
-            wanted(expectation),
-            found(report, expectation)
-        );
-    }
-    let _ = writeln!(out);
+    let rows = report.expectations.iter().map(|it| {
+        let was = if it.status == Status::Unknown { "so far it is" } else { "it was" };
+        [format!("{} {} {}", mark(it.status), it.name, it.bound), format!("{was} {}", found(report, it))]
+    });
+    let _ = writeln!(out, "{}", Table::list().indent(2).rows(rows));
 }
 
 fn operations(out: &mut String, report: &RunReport) {
@@ -185,20 +174,13 @@ fn messages(out: &mut String, report: &RunReport) {
     if kinds.is_empty() {
         return;
     }
-    let head = format!(
-        "{:16}{:>10}{:>9}{:>9}{:>9}{:>9}{:>9}",
-        "Messages", "sent", "lost", "twice", "cut", "capped", "dropped"
-    );
-    let _ = writeln!(out, "{}", styled(BOLD, &head));
-    for (kind, counts) in kinds {
-        let numbers = [counts.lost, counts.duplicated, counts.cut, counts.capped, counts.dropped];
-        let _ = write!(out, "  {kind:14}{:>10}", thousands(counts.sent));
-        for number in numbers {
-            let _ = write!(out, "{:>9}", thousands(number));
-        }
-        out.push('\n');
-    }
-    out.push('\n');
+    let rows = kinds.into_iter().map(|(kind, it)| {
+        [format!("  {kind}")]
+            .into_iter()
+            .chain([it.sent, it.lost, it.duplicated, it.cut, it.capped, it.dropped].map(thousands))
+    });
+    let table = Table::new(["Messages", "sent", "lost", "twice", "cut", "capped", "dropped"]);
+    let _ = writeln!(out, "{}", table.widths(&[16, 10, 9, 9, 9, 9, 9]).gap(0).rows(rows));
 }
 
 /// What faults of links did to messages; nothing where there were none.
@@ -223,11 +205,8 @@ fn counters(out: &mut String, report: &RunReport) {
     if report.counters.is_empty() {
         return;
     }
-    let _ = writeln!(out, "{}", styled(BOLD, "Counters"));
-    for (name, count) in &report.counters {
-        let _ = writeln!(out, "  {name:24}{:>8}", thousands(*count));
-    }
-    out.push('\n');
+    let rows = report.counters.iter().map(|(name, count)| [format!("  {name}"), thousands(*count)]);
+    let _ = writeln!(out, "{}", Table::new(["Counters"]).widths(&[26, 8]).gap(0).rows(rows));
 }
 
 /// How fast the run was on this machine: a note, because no two runs agree.

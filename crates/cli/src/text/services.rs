@@ -1,6 +1,6 @@
 //! The services of a run as a table, and the causes of what went wrong.
 
-use crate::layout::{self, Columns, FACT, broken, columns, fact, one_line, wrapped};
+use crate::layout::{self, FACT, Table, broken, columns, fact, one_line, wrapped};
 use crate::numbers::{count, short, thousands};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_core::engine::printable::printable;
@@ -44,24 +44,22 @@ fn causes(graph: &CallGraph, most: usize) -> String {
 }
 
 fn table(graph: &CallGraph, most: usize) -> String {
-    let head = ["Service", "requests", "p50", "p99", "busy", "peak", "queue", "retries"].map(str::to_owned);
+    let head = ["Service", "requests", "p50", "p99", "busy", "peak", "queue", "retries"];
     let services: Vec<&Service> = graph.ranking().into_iter().take(most).map(|place| &graph.nodes[place]).collect();
-    let mut rows = vec![head.clone()];
-    rows.extend(services.iter().map(|service| cells(service)));
-    let aligned = Columns::fit(&rows, 2, &[0]);
-    let line = |cells: &[String; 8]| aligned.line(cells);
-    let used = columns(&line(&head)) + 2;
+    let mut lines = Table::new(head).rows(services.iter().map(|service| cells(service))).lines();
+    let head = lines.remove(0);
+    let used = columns(&head) + 2;
     let has_room = used + ERRORS <= layout::width();
     let has_errors = services.iter().any(|service| service.total.errors.sum() > 0);
     let last = if has_errors && has_room { "  errors" } else { "" };
-    let mut out = styled(BOLD, &(line(&head) + last)) + "\n";
-    for (service, row) in services.iter().zip(&rows[1..]) {
+    let mut out = styled(BOLD, &(head + last)) + "\n";
+    for (service, line) in services.iter().zip(lines) {
         let errors = match errors(service) {
             errors if errors.is_empty() => errors,
             errors if has_room => format!("  {}", broken(&errors, &" ".repeat(used), layout::width())),
             errors => format!("\n  errors: {}", wrapped(&errors, "          ")),
         };
-        let _ = writeln!(out, "{}{}", line(row), errors.replace('_', " "));
+        let _ = writeln!(out, "{line}{}", errors.replace('_', " "));
     }
     out
 }

@@ -4,7 +4,7 @@ use super::columns::{Column, columns, fit};
 use super::{causes, setting, unpromised_in_words, verdict};
 use crate::Context;
 use crate::files;
-use crate::layout::{self, Columns, one_line, wrapped};
+use crate::layout::{self, one_line, wrapped};
 use crate::numbers::{count, first_of};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
 use faultlab_check::{PropertyStatus, Verdict};
@@ -128,9 +128,11 @@ impl<'a> Table<'a> {
 
     /// All but the first column.
     fn cells<'c>(&self, name: &'c str, columns: &'c [Column], cell: impl Fn(&'c Column) -> &'c str) -> String {
-        let widths = [self.width].into_iter().chain(columns.iter().map(Column::width));
-        let aligned = Columns::new(widths.collect(), 0, &[0]);
-        let line = |name| aligned.line(&[name].into_iter().chain(columns.iter().map(&cell)).collect::<Vec<_>>());
+        let widths = Vec::from_iter([self.width].into_iter().chain(columns.iter().map(Column::width)));
+        let line = |name| {
+            let cells = [name].into_iter().chain(columns.iter().map(&cell));
+            layout::Table::list().left(&[0]).widths(&widths).gap(0).rows([cells]).lines().concat()
+        };
         if layout::columns(name) <= self.width { line(name) } else { format!("{name}\n{INDENT}{}", line("")) }
     }
 

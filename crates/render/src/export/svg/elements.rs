@@ -4,6 +4,7 @@
 
 use crate::charts::palette::Colour;
 use crate::charts::picture::Type;
+pub use crate::text::escaped;
 use std::fmt::Write as _;
 
 /// A place on the sheet, in pixels.
@@ -113,11 +114,4 @@ fn direction(from: Point, to: Point) -> Point {
 /// A colour as files write it: `#0b4f8a`.
 pub(super) fn hex(Colour(red, green, blue): Colour) -> String {
     format!("#{red:02x}{green:02x}{blue:02x}")
-}
-
-/// The text as XML has it.
-pub fn escaped(text: &str) -> String {
-    let visible = |c: char| if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') { ' ' } else { c };
-    let text: String = text.chars().map(visible).collect();
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
