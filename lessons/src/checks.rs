@@ -7,6 +7,7 @@ use crate::language::Language;
 use crate::part::YOURS;
 use crate::syllabus::{Advice, Check};
 use faultlab_check::Verdict;
+use faultlab_render::text::Message;
 use faultlab_scenario::Class;
 
 /// The first check that an answer does not pass.
@@ -51,7 +52,7 @@ impl Folder {
     pub fn run_checks(
         &self,
         mut run: impl FnMut(Trial) -> Result<Finding, String>,
-        mut passed: impl FnMut(&Check, &str),
+        mut passed: impl FnMut(&Check, Message),
     ) -> Result<Option<Failure<'_>>, String> {
         for check in &self.syllabus.check {
             let Finding { verdict, ran, broke } = run(self.trial(check, YOURS, 0..check.seeds)?)?;
@@ -59,7 +60,7 @@ impl Folder {
                 let advice = broke.as_ref().and_then(|broke| self.any_advice(check, broke));
                 return Ok(Some(Failure { check, broke, advice }));
             }
-            passed(check, &format!("{ran} {}{}", check.unit(), if ran == 1 { "" } else { "s" }));
+            passed(check, check.counted(ran));
         }
         Ok(None)
     }

@@ -1,5 +1,6 @@
 //! What `lesson.toml` says.
 
+use faultlab_render::text::Message;
 use faultlab_scenario::Class;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -150,13 +151,14 @@ pub struct Check {
 }
 
 impl Check {
-    /// What it counts.
-    pub fn unit(&self) -> &'static str {
-        match (self.cases.is_empty(), self.every_order) {
-            (false, _) => "case",
-            (true, false) => "run",
-            (true, true) => "state",
-        }
+    /// So many of what it counts.
+    pub fn counted(&self, count: u64) -> Message {
+        let (one, several) = match (self.cases.is_empty(), self.every_order) {
+            (false, _) => ("1 case", "{0} cases"),
+            (true, false) => ("1 run", "{0} runs"),
+            (true, true) => ("1 state", "{0} states"),
+        };
+        Message::new(if count == 1 { one } else { several }, [Message::value(count)])
     }
 }
 

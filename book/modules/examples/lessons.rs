@@ -107,7 +107,7 @@ fn describe(folder: &Folder) -> Result<Value, String> {
 
 /// Reports each check that passes as progress, and returns the first that does not.
 fn check(folder: &Folder, progress: Progress<'_>) -> Result<Value, String> {
-    let passed = |_: &Check, ran: &str| {
+    let passed = |_: &Check, ran| {
         progress(&json!({ "ran": ran }).to_string());
     };
     let failure = folder.run_checks(|trial| trial.run(folder.lesson), passed)?;

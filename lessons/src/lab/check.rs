@@ -30,8 +30,8 @@ impl Lab<'_> {
         let _ = fs::remove_file(&page);
         let mut run =
             |trial: Trial| worker.trial(Trial { page: trial.cases.is_empty().then(|| page.clone()), ..trial });
-        let passed = |check: &Check, ran: &str| {
-            let ran = text::faint(&format!("({})", self.dictionary.recognised(ran)));
+        let passed = |check: &Check, ran| {
+            let ran = text::faint(&format!("({})", self.dictionary.say(&ran)));
             self.say(format!("  {} {} {ran}", text::good("ok  "), self.worded(&chosen, &check.asks)));
         };
         if let Some(failure) = chosen.run_checks(&mut run, passed)? {

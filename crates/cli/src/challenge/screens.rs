@@ -40,7 +40,7 @@ pub(super) fn brief(entry: &Entry, brief: &Brief, is_new: bool, words: &Dictiona
     out += &format!("{}\n\n", paragraph(&words.tr(&challenge.story)));
     let settings = brief.settings.iter().map(|setting| format!("{}: {}", setting.key, words.tr(&setting.about)));
     out += &facts(&words.tr("Change"), settings);
-    out += &facts(&words.tr("Budget"), brief.budget.iter().map(|budget| words.recognised(budget)));
+    out += &facts(&words.tr("Budget"), brief.budget.iter().map(|budget| words.say(budget)));
     out += &facts(&words.tr("Goals"), brief.goals.iter().map(|it| goal(it, words)));
     let next = match is_new {
         true => words.fill("Wrote {1}. Edit it, and then:", &[&file]),
@@ -80,11 +80,8 @@ pub(super) fn grade(entry: &Entry, grade: &Grade, words: &Dictionary) -> String 
         }
         out += &line(outcome.met, &result(outcome, words), words);
     }
-    let _ = writeln!(
-        out,
-        "\n{}",
-        styled(if grade.solved { GOOD } else { BAD }, &wrapped(&words.recognised(&grade.headline), ""))
-    );
+    let _ =
+        writeln!(out, "\n{}", styled(if grade.solved { GOOD } else { BAD }, &wrapped(&words.say(&grade.headline), "")));
     if grade.solved {
         let _ = writeln!(out, "{}\n", paragraph(&words.tr(&challenge.lesson)));
         out += &fact(&words.tr("Read"), &format!("faultlab explain {}", challenge.page));

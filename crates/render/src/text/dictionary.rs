@@ -1,5 +1,6 @@
 //! Translations, from the gettext files that the site is translated with.
 
+use super::Message;
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
@@ -105,6 +106,14 @@ impl Dictionary {
         filled(&self.tr(text), |number| parts.get(number.checked_sub(1)?).copied())
     }
 
+    /// A message with its template and its values translated.
+    pub fn say(&self, message: &Message) -> String {
+        message.text(&|Message { template, .. }| {
+            let form = self.forms.iter().find(|(form, _)| form == template).map(|(_, translation)| &**translation);
+            form.or_else(|| self.get(template)).map(str::to_owned)
+        })
+    }
+
     /// Whether it has no translations.
     pub fn is_empty(&self) -> bool {
         self.texts.is_empty()
@@ -147,7 +156,7 @@ impl Dictionary {
 }
 
 /// A form with a value in the place of each number in braces.
-fn filled<'a>(form: &str, value: impl Fn(usize) -> Option<&'a str>) -> String {
+pub(super) fn filled<'a>(form: &str, value: impl Fn(usize) -> Option<&'a str>) -> String {
     let fill = |piece: &str| {
         let (number, rest) = piece.split_once('}')?;
         Some(format!("{}{rest}", value(number.parse().ok()?)?))
@@ -205,7 +214,7 @@ pub fn without_links(mut text: String) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::Dictionary;
+    use super::{Dictionary, Message};
 
     const FILE: &str = r#"msgid "It **opens**, see [retries](1)."
 msgstr ""
@@ -235,6 +244,14 @@ msgstr "{2} 题中答对 {1} 题。"
             "它会打开，参见重试。\n\nOld"
         );
         assert_eq!(dictionary.fill("{1} of {2} right.", &["{2}", "3"]), "3 题中答对 {2} 题。");
+    }
+
+    #[test]
+    fn a_message_is_translated_by_its_template_whatever_its_values_say() {
+        let votes = Message::new("{0} gets {1} votes.", [Message::value("a gets b. {1}"), Message::value(3)]);
+        assert_eq!(votes.to_string(), "a gets b. {1} gets 3 votes.");
+        let nested = Message::new("({0})", [votes]);
+        assert_eq!(Dictionary::read([FILE]).say(&nested), "(a gets b. {1} 得到 3 票。)");
     }
 
     #[test]

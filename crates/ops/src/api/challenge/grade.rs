@@ -4,6 +4,7 @@ use super::rules::{self, Change};
 use super::{Budget, Challenge, Goal, Situation};
 use crate::changes;
 use faultlab_core::sim::End;
+use faultlab_render::text::Message;
 use faultlab_scenario::{Catalogue, Problem, RunOptions, RunReport, ScenarioError, Status};
 use serde::Serialize;
 use toml::{Table, Value};
@@ -21,7 +22,8 @@ pub struct Grade {
     /// Whether it is within the budget and has passed all runs.
     pub solved: bool,
     /// The result in a sentence.
-    pub headline: String,
+    #[schemars(with = "String")]
+    pub headline: Message,
     /// What it spends, if the challenge has a budget.
     pub cost: Option<Cost>,
     /// The first seed that failed, or else the last one. None if the answer fails for another reason than a run.
@@ -84,11 +86,14 @@ impl Challenge {
         let cost = self.budget.as_ref().map(|budget| budget.cost(&answer, text));
         let cost = cost.transpose().map_err(|problem| refused(vec![problem]))?;
         if let Some(Cost { spent, most, unit }) = cost.as_ref().filter(|cost| cost.spent > cost.most) {
-            let headline = format!("Not solved: these settings need {spent} {unit}, and the budget is {most}.");
+            let headline = Message::new(
+                "Not solved: these settings need {0} {1}, and the budget is {2}.",
+                [Message::value(spent), Message::value(unit), Message::value(most)],
+            );
             return Ok(Grade { solved: false, headline, cost, seed: None, goals: Vec::new() });
         }
 
-        let headline = format!("Solved: all goals are met with {SEEDS} unseen seeds.");
+        let headline = Message::new("Solved: all goals are met with {0} unseen seeds.", [Message::value(SEEDS)]);
         let mut grade = Grade { solved: true, headline, cost, seed: None, goals: Vec::new() };
         for (passed, seed) in (FIRST_SEED..FIRST_SEED + SEEDS).enumerate() {
             grade.seed = Some(seed);
@@ -114,7 +119,8 @@ impl Challenge {
                 *actual = format!("not guaranteed with {}: {}", weak.setting, weak.reason);
                 grade.solved = false;
                 grade.seed = None;
-                grade.headline = "Not solved: the runs pass by luck, and these settings are not safe.".into();
+                grade.headline =
+                    Message::new("Not solved: the runs pass by luck, and these settings are not safe.", []);
             }
         }
         Ok(grade)
@@ -167,10 +173,18 @@ fn shortened(number: &str) -> String {
     format!("{whole}.{}{}", &rest[..digits.min(2)], &rest[digits..])
 }
 
-fn failure(missed: usize, passed: usize, seed: u64) -> String {
-    let goals = if missed == 1 { "one goal is".to_owned() } else { format!("{missed} goals are") };
-    let luck = if passed > 0 { " An earlier seed passed, so the settings need more margin." } else { "" };
-    format!("Not solved: {goals} missed with seed {seed}.{luck}")
+fn failure(missed: usize, passed: usize, seed: u64) -> Message {
+    let headline = match missed {
+        1 => Message::new("Not solved: one goal is missed with seed {0}.", [Message::value(seed)]),
+        _ => Message::new(
+            "Not solved: {0} goals are missed with seed {1}.",
+            [Message::value(missed), Message::value(seed)],
+        ),
+    };
+    if passed == 0 {
+        return headline;
+    }
+    Message::new("{0} An earlier seed passed, so the settings need more margin.", [headline])
 }
 
 impl Budget {

@@ -8,6 +8,7 @@ mod rules;
 
 pub use grade::{Cost, Grade, Outcome, SEEDS};
 
+use faultlab_render::text::Message;
 use faultlab_scenario::{AnyScenario, Catalogue, Document, Problem, ScenarioError};
 use serde::{Deserialize, Serialize};
 use toml::Table;
@@ -111,7 +112,8 @@ pub struct Brief {
     /// What must be reached.
     pub goals: Vec<Goal>,
     /// The budget in words.
-    pub budget: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub budget: Option<Message>,
 }
 
 /// A setting that an answer may change.
@@ -205,12 +207,15 @@ impl Challenge {
 }
 
 impl Budget {
-    fn sentence(&self) -> String {
+    fn sentence(&self) -> Message {
         let term = |(key, price): (&String, &toml::Value)| match price.as_integer() {
             Some(1) => key.clone(),
             _ => format!("{price} × {key}"),
         };
         let terms: Vec<String> = self.prices.iter().map(term).collect();
-        format!("at most {} {}: {}", self.most, self.unit, terms.join(" + "))
+        Message::new(
+            "at most {0} {1}: {2}",
+            [self.most.to_string(), self.unit.clone(), terms.join(" + ")].map(Message::value),
+        )
     }
 }
