@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
-use toml::value::{Date, Datetime, Offset};
+use toml::value::{Datetime, Offset};
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -32,16 +32,6 @@ fn written(text: Datetime) -> Option<u64> {
         Some(Offset::Custom { minutes }) => i64::from(minutes),
         _ => 0,
     };
-    let minutes = (days(text.date?)? * 24 + i64::from(hour)) * 60 + i64::from(minute) - ahead;
-    u64::try_from(minutes * 60 + i64::from(second)).ok()?.checked_mul(SECOND)
-}
-
-/// The days since 1970.
-fn days(Date { year, month, day }: Date) -> Option<i64> {
-    let february = |year: u16| {
-        if year.is_multiple_of(4) && !year.is_multiple_of(100) || year.is_multiple_of(400) { 29 } else { 28 }
-    };
-    let months = |year| [31, february(year), 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-    let before = (1970..year).flat_map(months).chain(months(year).into_iter().take(usize::from(month) - 1));
-    (year >= 1970).then(|| before.sum::<i64>() + i64::from(day) - 1)
+    let utc = humantime::parse_rfc3339(&format!("{}T{hour:02}:{minute:02}:{second:02}Z", text.date?)).ok()?;
+    nanos(utc)?.checked_add_signed(-ahead * 60 * SECOND as i64)
 }
