@@ -100,7 +100,7 @@ pub(super) fn text(cx: &Context, arguments: &Arguments) -> super::Result<String>
 }
 
 fn of_pattern(cx: &Context, name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
-    let found = *cx.patterns.iter().find(|pattern| pattern.name() == name)?;
+    let found = cx.pattern(name)?;
     Some(if arguments.json {
         pattern::json(found)
     } else if arguments.bugs {

@@ -2,8 +2,7 @@
 
 use super::files::{Batch, Place, lock, said, unreadable, unwritable};
 use super::output::{self, Failure};
-use super::{json, sweep_report};
-use crate::Context;
+use super::{Context, json, sweep_report};
 use faultlab_ops::journal::{self, Resumed, first_line};
 use faultlab_scenario::AnyScenario;
 use faultlab_search::explore::journal::Header;

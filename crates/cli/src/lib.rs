@@ -12,6 +12,7 @@ mod cap;
 mod capacity;
 
 mod challenge;
+mod charts;
 mod check;
 mod compare;
 mod completions;

@@ -1,10 +1,9 @@
 //! `faultlab merge`: the parts of a sweep, put together.
 
 use super::files::{self, Batch, Place};
-use super::output::{self, BOLD, Failure, styled};
+use super::output::{self, Failure};
 use super::sweep_report::{self, Explanation, Shown};
-use super::{consent, journal, programs, sweep};
-use crate::Context;
+use super::{Context, consent, journal, programs, sweep};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_ops::journal::{Part, first_line, in_order, merge, stored_changes};
 use faultlab_programs::Scenario;
@@ -109,7 +108,7 @@ fn one(cx: &Context, arguments: &Arguments, given: &[String]) -> super::Result {
     batch.finish()?;
     sweep_report::print(&shown, (arguments.json, arguments.quiet, arguments.verbose))?;
     if arguments.json || arguments.quiet || arguments.verbose {
-        output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
+        output::wrote(&place);
     }
     Ok(sweep::exit(&shown))
 }

@@ -10,6 +10,7 @@ use faultlab_render::text::{END, Style, is_mark};
 use faultlab_scenario::{Excerpt, Problem};
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
+use std::path::Path;
 
 pub(super) use faultlab_render::text::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
 
@@ -139,4 +140,8 @@ pub(super) fn workflow_command(line: &str) {
 /// Prints a note or an error. A closed standard error is ignored.
 pub(super) fn note(text: &str) {
     let _ = writeln!(anstream::stderr().lock(), "{}", shown(text));
+}
+
+pub(super) fn wrote(place: &Path) {
+    note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
 }

@@ -11,7 +11,6 @@ pub(super) struct Arguments {}
 
 pub(super) fn run(cx: &Context, _: &Arguments) -> super::Result {
     let schema = faultlab_scenario::catalogue_schema(&cx.patterns);
-    let text = serde_json::to_string_pretty(&schema).expect("a schema is plain data");
-    output::data(&(text + "\n"))?;
+    output::data(&crate::json::pretty(&schema))?;
     Ok(Exit::Passed)
 }

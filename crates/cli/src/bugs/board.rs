@@ -4,10 +4,10 @@ use super::table::{said, table, tell};
 use super::{Arguments, Line, Story, line, our_fault};
 use crate::files::{self, Batch};
 use crate::numbers::count;
-use crate::output::{self, BOLD, styled};
-use crate::sweep_report::undrawable;
+use crate::output::{self};
+
 use crate::{Context, Exit, interrupt};
-use faultlab_render::charts::{self, Format, Rate, Rates};
+use faultlab_render::charts::{self, Rate, Rates};
 use faultlab_scenario::{AnyPattern, Bug};
 use serde_json::{Value, json};
 
@@ -36,7 +36,7 @@ pub(super) fn show(
         true => output::note("Interrupted: nothing was written"),
         false => {
             write(batch, arguments, pattern, &lines, &board)?;
-            output::note(&format!("Wrote {}", styled(BOLD, &folder.display().to_string())));
+            output::wrote(&folder);
         }
     }
     if let Some(exit) = our_fault(lines.iter().map(|line| &line.row)) {
@@ -104,10 +104,7 @@ fn write(
 ) -> crate::Result<()> {
     batch.put("bugs.json", crate::json::pretty(board))?;
     let rates = rates(arguments, pattern, lines);
-    for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {
-        let chart = charts::draw_rates(&rates, format).map_err(undrawable)?;
-        batch.put(&format!("bugs.{}", format.extension()), &chart.bytes)?;
-    }
+    crate::charts::add(&mut batch, "bugs", arguments.png, |format| charts::draw_rates(&rates, format))?;
     batch.finish()
 }
 

@@ -132,7 +132,7 @@ fn our_fault<'r>(rows: impl Iterator<Item = &'r Row>) -> Option<Exit> {
 }
 
 fn pattern(cx: &Context, name: &str) -> super::Result<&'static dyn AnyPattern> {
-    cx.patterns.iter().copied().find(|pattern| pattern.name() == name).ok_or_else(|| {
+    cx.pattern(name).ok_or_else(|| {
         let names: Vec<_> = cx.patterns.iter().map(|pattern| pattern.name()).collect();
         let help = match nearest(name, names.iter().copied()) {
             Some(best) => format!("did you mean `{best}`?"),

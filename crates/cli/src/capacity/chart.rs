@@ -2,11 +2,11 @@
 
 use super::{Arguments, report};
 use crate::files::Batch;
-use crate::output::Failure;
+
 use crate::{Context, Result, text};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_ops::capacity::{Answer, Capacity, Trial, Unit};
-use faultlab_render::charts::{self, Format, Objective, Probes};
+use faultlab_render::charts::{self, Objective, Probes};
 use faultlab_scenario::Expectation;
 
 /// Adds the chart, and returns the name of its file. An objective without a number has none.
@@ -32,11 +32,7 @@ pub(super) fn add(
         objectives: written.expectations.iter().map(objective).collect(),
         searches: report::answers(findings).map(|(name, answer)| probes(&name, answer, setting.unit)).collect(),
     };
-    for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {
-        let chart = charts::draw_capacity(&capacity, format)
-            .map_err(|error| Failure::input(format!("the chart cannot be drawn: {error}"), "report this"))?;
-        batch.put(&format!("capacity.{}", format.extension()), &chart.bytes)?;
-    }
+    crate::charts::add(batch, "capacity", arguments.png, |format| charts::draw_capacity(&capacity, format))?;
     Ok(Some("capacity.svg"))
 }
 

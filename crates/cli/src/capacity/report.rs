@@ -1,10 +1,9 @@
 //! The answers as text.
 
-use crate::Context;
 use crate::layout::{FACT, fact, one_line, wrapped};
 use crate::numbers::{count, short};
 use crate::output::{BOLD, DIM, styled};
-use crate::text;
+use crate::{Context, text};
 use faultlab_core::engine::Span;
 use faultlab_ops::api::results::limit;
 use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};

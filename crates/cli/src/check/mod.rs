@@ -4,8 +4,7 @@ mod report;
 
 use super::files::{self, Batch, Place};
 use super::numbers::{self, thousands};
-use super::{interrupt, output, progress};
-use crate::Context;
+use super::{Context, interrupt, output, progress};
 use faultlab_check::exhaustive::{Options, Progress, Strategy};
 use faultlab_core::engine::{Bytes, Span};
 use faultlab_scenario::Counterexample;

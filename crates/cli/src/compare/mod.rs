@@ -5,7 +5,7 @@ mod same_faults;
 use super::explorer::{self, Ready};
 use super::files::{self, Place};
 use super::numbers::{count, moment};
-use super::output::{self, BOLD, styled};
+use super::output::{self};
 use super::{Context, Exit, programs, text};
 use faultlab_core::sim::End;
 use faultlab_report::timeline::Interval;
@@ -90,7 +90,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
         output::result(&format!("\n{}", same_faults::table(&figures)))?;
     }
     let place = folder.join("report.html");
-    output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
+    output::wrote(&place);
     if arguments.open {
         explorer::open(&place);
     }

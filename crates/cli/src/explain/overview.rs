@@ -11,12 +11,12 @@ pub(super) const TOPICS: [&str; 7] = ["symptoms", "products", "scenario", "fault
 
 /// Every name but the aliases, by groups.
 pub(super) fn topics(cx: &Context, book: &Book) -> String {
-    let row = |name: &str, names: String| [Cell::styled(BOLD, book.tr(name)), names.into()];
-    let groups = book.groups.iter().map(|group| row(&group.name, group.pages.join(", ")));
+    let row = |name: String, names: String| [Cell::styled(BOLD, name), names.into()];
+    let groups = book.groups.iter().map(|group| row(book.tr(&group.name), group.pages.join(", ")));
     let patterns: Vec<&str> = cx.patterns.iter().map(|pattern| pattern.name()).collect();
     let more = book.tr("`faultlab explain NAME` explains one. It also knows other names (2pc), symptoms (charged twice), faults (one_way) and \
         properties (election-safety).");
-    let others = [row("Simulator", patterns.join(", ")), row("Topics", TOPICS.join(", "))];
+    let others = [row(book.tr("Simulator"), patterns.join(", ")), row(book.tr("Topics"), TOPICS.join(", "))];
     let table = Table::list().widths(&[16]).gap(0).wrap(width()).rows(groups.chain(others));
     format!("{table}\n{}\n", styled(DIM, &wrapped(&more, "")))
 }

@@ -1,10 +1,9 @@
 //! A pattern of the simulator in full: its essay, settings, properties, counters, gauges, studies, bugs and scenarios.
 
-use crate::Context;
 use crate::layout::{Table, wrapped};
-use crate::list;
 use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
+use crate::{Context, list};
 use faultlab_check::Property;
 use faultlab_scenario::{AnyPattern, SettingInfo, SettingTable};
 use std::fmt::Write as _;

@@ -3,9 +3,8 @@
 //! A hidden file in the folder lists their names and digests. So the knowledge moves with the folder, as into the cache of a CI job.
 
 use super::{lock, unwritable};
-use crate::Context;
-use crate::Result;
 use crate::output::Failure;
+use crate::{Context, Result};
 use clap::{Arg, ArgAction, ArgMatches, Command};
 use faultlab_core::engine::digest::Digest;
 use std::collections::BTreeSet;

@@ -8,7 +8,7 @@ mod report;
 mod run_folder;
 
 use super::files::{self, Place};
-use super::output::{self, BOLD, Failure, Report as _, styled};
+use super::output::{self, Failure, Report as _};
 use super::{Context, Exit, Result};
 use faultlab_history::history::{BadHistory, Datum, Format};
 use faultlab_history::judgement::{Assessment, Consistency, Keys, MODELS, Request, Subject};
@@ -194,6 +194,6 @@ fn draw(cx: &Context, assessment: &Assessment, arguments: &Arguments) -> Result<
 /// Writes a file whole or not at all.
 fn write(cx: &Context, path: &Path, bytes: &[u8]) -> Result<()> {
     files::write_at(cx, path, Place::Named, bytes)?;
-    output::note(&format!("Wrote {}", styled(BOLD, &path.display().to_string())));
+    output::wrote(path);
     Ok(())
 }

@@ -1,8 +1,7 @@
 //! `--report`: the page of a history.
 
 use super::{Result, write};
-use crate::Context;
-use crate::output;
+use crate::{Context, output};
 use faultlab_history::history::{History, Incident};
 use faultlab_history::judgement::{Assessment, Judged, Request, Subject};
 use faultlab_ops::judge::severity;

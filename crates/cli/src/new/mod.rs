@@ -7,10 +7,9 @@ mod against;
 mod application;
 mod dependency;
 
-use super::Exit;
 use super::files::{Batch, Place};
 use super::output::{self, Failure};
-use crate::Context;
+use super::{Context, Exit};
 use application::{Language, Template};
 use dependency::Dependency;
 use std::fs;

@@ -1,9 +1,8 @@
 //! The charts of a study.
 
-use crate::Context;
 use crate::files::Batch;
 use crate::numbers::count;
-use crate::output::{self, BOLD, Failure, styled};
+use crate::{Context, output};
 use faultlab_core::engine::Span;
 use faultlab_ops::api::results::study::Sheet;
 use faultlab_render::charts::{self, Chart, ChartError, Curve, Curves, Format, Known, Laws, Place, Point};
@@ -19,14 +18,8 @@ pub(super) fn draw(cx: &Context, out: &Path, png: bool, sheet: &Sheet) -> crate:
     let mut batch = Batch::new(cx, &folder)?;
     let mut written = Vec::new();
     let mut add = |name: &str, draw: &dyn Fn(Format) -> Result<Chart, ChartError>| -> crate::Result<()> {
-        for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {
-            let chart = draw(format)
-                .map_err(|error| Failure::input(format!("the chart cannot be drawn: {error}"), "report this"))?;
-            let name = format!("{name}.{}", format.extension());
-            batch.put(&name, &chart.bytes)?;
-            written.push(folder.join(name));
-        }
-        Ok(())
+        written.extend(crate::charts::formats(png).map(|format| folder.join(format!("{name}.{}", format.extension()))));
+        crate::charts::add(&mut batch, name, png, draw)
     };
     for figure in sheet.figures {
         let curves = curves(sheet, figure);
@@ -39,7 +32,7 @@ pub(super) fn draw(cx: &Context, out: &Path, png: bool, sheet: &Sheet) -> crate:
     }
     batch.finish()?;
     for place in written {
-        output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
+        output::wrote(&place);
     }
     Ok(())
 }

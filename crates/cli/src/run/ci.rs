@@ -2,10 +2,9 @@
 //!
 //! Both say what did not come out as the scenario expects. The file has no times, so the same runs give the same bytes.
 
-use crate::Context;
-use crate::files;
 use crate::output::{self, Failure, Report as _};
 use crate::text;
+use crate::{Context, files};
 use faultlab_render::export::escaped;
 use faultlab_scenario::RunReport;
 use std::fmt::Write as _;

@@ -8,7 +8,7 @@ pub(super) use results::CARDS;
 use super::explorer::{self, Ready};
 use super::files::{self, Sibling};
 use super::layout::{FACT, fact, wrapped};
-use super::output::{self, BOLD, Failure, Report as _, styled};
+use super::output::{self, Failure, Report as _};
 use super::text::{Run, Table};
 use super::{Context, Exit, junit, programs, text, verify};
 use faultlab_core::engine::ordered::OrderedSet;
@@ -361,7 +361,7 @@ fn write_explicit(
 ) -> super::Result<()> {
     let remark = format!("The run of {}{}, with fixed fault times.", path.display(), replay(arguments));
     files::write(cx, place, &programs::portable(scenario.explicit(&report.struck), place).text(&[remark]))?;
-    output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
+    output::wrote(place);
     Ok(())
 }
 
@@ -397,7 +397,7 @@ fn print(cx: &Context, path: &Path, arguments: &Arguments, done: &Done, first: b
         output::note(&format!("The trace {cut}"));
     }
     if let Some(folder) = folder {
-        output::note(&format!("Wrote {}", styled(BOLD, &folder.display().to_string())));
+        output::wrote(folder);
         if let (Some(page), Some(_)) = (details, broken) {
             output::note(&format!("What led to it: {page}"));
         }

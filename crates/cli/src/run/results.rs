@@ -1,7 +1,8 @@
 //! The files that a run leaves. They belong together: what an earlier run left under these names never stays beside them.
 
+use crate::charts::{formats, undrawable, warn_of_letters};
 use crate::files::Batch;
-use crate::{Context, Result, programs, sweep_report, text};
+use crate::{Context, Result, programs, text};
 use faultlab_history::history;
 use faultlab_render::charts;
 use faultlab_report::jsonl;
@@ -99,17 +100,16 @@ fn write_rest(
     }
     if png {
         let names = trace.header.nodes.iter().map(|node| node.name.as_str());
-        sweep_report::warn_of_letters(&names.chain([report.title.as_str()]).collect::<String>());
+        warn_of_letters(&names.chain([report.title.as_str()]).collect::<String>());
     }
-    let formats = [Some(charts::Format::Svg), png.then_some(charts::Format::Png)];
-    for format in formats.into_iter().flatten() {
+    for format in formats(png) {
         let charts = match report.graph() {
             Some(graph) => charts::draw_services(trace, graph, &report.stats.series, format),
             None => charts::draw(trace, format),
         };
         let own = drawing.map(|drawing| charts::draw_drawing(trace, drawing, format)).transpose();
-        let own = own.map_err(sweep_report::undrawable)?;
-        for chart in charts.map_err(sweep_report::undrawable)?.into_iter().chain(own) {
+        let own = own.map_err(undrawable)?;
+        for chart in charts.map_err(undrawable)?.into_iter().chain(own) {
             let name = format!("charts/{}.{}", chart.name, format.extension());
             batch.put(&name, &chart.bytes)?;
         }

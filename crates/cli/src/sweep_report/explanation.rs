@@ -1,7 +1,6 @@
 //! What a report says beyond the journal. It takes the scenario, whose plans are drawn again.
 
-use crate::Context;
-use crate::text;
+use crate::{Context, text};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_programs::Scenario;
 use faultlab_scenario::{AnyScenario, Orders, RunOptions, WeakSetting};

@@ -9,14 +9,14 @@ pub(super) use explanation::Explanation;
 use super::files::Batch;
 use super::layout::wrapped;
 use super::numbers::{count, short, thousands};
-use super::output::{self, BOLD, DIM, Failure, styled};
+use super::output::{self, BOLD, DIM, styled};
 use super::run::{CARDS, ci};
 use super::text::{self, verdict};
 use crate::Context;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
-use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
+use faultlab_render::charts::{self, Rate, Rates, Spread, Spreads};
 use faultlab_scenario::Class;
 use faultlab_search::explore::statistics::wilson;
 use faultlab_search::explore::tally::{Measured, Note, OurFault, Subject, Summary, Tally, Verdicts};
@@ -204,32 +204,11 @@ pub(super) fn add(batch: &mut Batch, shown: &Shown<'_>, png: bool) -> super::Res
         batch.put(CARDS, cards.join("\n"))?;
     }
     if png {
-        warn_of_letters(&subject.title);
+        crate::charts::warn_of_letters(&subject.title);
     }
     let (rates, spreads) = (rates(shown), spreads(shown));
-    for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {
-        let draw = || Ok([charts::draw_rates(&rates, format)?, charts::draw_spreads(&spreads, format)?]);
-        for Chart { name, bytes } in draw().map_err(undrawable)? {
-            batch.put(&format!("charts/{name}.{}", format.extension()), &bytes)?;
-        }
-    }
-    Ok(())
-}
-
-/// A chart that cannot be drawn.
-pub(super) fn undrawable(error: charts::ChartError) -> Failure {
-    Failure::input(
-        format!("the charts cannot be drawn: {error}"),
-        "nothing that was measured is lost; please report this",
-    )
-}
-
-/// Says which letters of a text charts of pixels cannot show.
-pub(super) fn warn_of_letters(text: &str) {
-    let missing = charts::missing_letters(text);
-    if !missing.is_empty() {
-        output::note(&format!("The PNG charts cannot show these letters: {missing}. The SVG charts can."));
-    }
+    crate::charts::add(batch, "charts/rates", png, |format| charts::draw_rates(&rates, format))?;
+    crate::charts::add(batch, "charts/spreads", png, |format| charts::draw_spreads(&spreads, format))
 }
 
 /// Where a chart comes from.

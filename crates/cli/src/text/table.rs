@@ -2,11 +2,10 @@
 
 use super::columns::{Column, columns, fit};
 use super::{causes, setting, unpromised_in_words, verdict};
-use crate::Context;
-use crate::files;
 use crate::layout::{self, one_line, wrapped};
 use crate::numbers::{count, first_of};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
+use crate::{Context, files};
 use faultlab_check::{PropertyStatus, Verdict};
 use faultlab_core::sim::Remark;
 use faultlab_report::words::clip;
