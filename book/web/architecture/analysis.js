@@ -119,7 +119,8 @@ export class Analysis {
     // The events of an ordinary week are shown when the worst machine and zone are known.
     if (target.assumed || !(fault in FAULTS)) return;
     const key = `${target.kind} ${target.target}`;
-    const row = this.#measured.get(key) ?? { ...target, worst: fault, faults: {}, cures: [] };
+    /** @type {Row} */
+    const row = this.#measured.get(key) ?? { ...target, scenario: null, worst: fault, faults: {}, cures: [] };
     row.faults[fault] = result;
     if (result.share_ppm > row.faults[row.worst].share_ppm) row.worst = fault;
     this.#measured.set(key, row);

@@ -3,7 +3,7 @@ import { button, html, set } from '../../shell/explorer.js';
 import { recognised, t, translated } from '../../shell/language.js';
 import { WORDS } from './strings.js';
 
-/** @import { Brief, Challenge, Goal, Grade } from '../../simulator/types.js' */
+/** @import { Brief, Challenge, Goal, Grade, Outcome } from '../../simulator/types.js' */
 
 export class Panel {
   /**
@@ -65,7 +65,7 @@ export class Panel {
   }
 }
 
-/** @param {Goal} goal */
+/** @param {Goal & Partial<Outcome>} goal */
 function goalRow({ about, wanted, actual, met }) {
   return row(met, translated(about), actual && wanted ? t`${actual} (${WORDS.wanted(wanted)})` : recognised('violations', actual || wanted));
 }
