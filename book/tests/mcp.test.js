@@ -109,6 +109,20 @@ test('search, explain and diagnose take questions in English and Chinese', async
   assert.match(await call('diagnose', { symptom: 'Some customers say that we charged them twice' }), /charged-twice[^]*idempotency key/);
 });
 
+test('a message finds its symptom or none', async () => {
+  for (const [message, name] of [
+    ['502 Bad Gateway during a deployment', 'deploy-errors'],
+    ['HikariPool-1 - Connection is not available, request timed out after 30000ms', 'pool-timeout'],
+    ['upstream connect error or disconnect/reset before headers', 'connection-reset'],
+    ['FATAL: sorry, too many clients already', 'scaling-hurts'],
+    ['too many open files', undefined],
+    ['429 Too Many Requests', undefined],
+    ['x509: certificate has expired', undefined],
+  ]) {
+    assert.equal(/closest words is ([\w-]+)/.exec(await call('diagnose', { symptom: message }))?.[1], name, message);
+  }
+});
+
 test('the command and the link of a run give its digest', async () => {
   const shipped = await call('run', { scenario: 'services/retry_storm#a breaker', set: ['duration=20s'], seed: 3 });
   assertRepeats(shipped, 'Command');
