@@ -5,7 +5,7 @@ use faultlab_render::text::Dictionary;
 pub(super) use faultlab_render::text::{broken, columns, one_line};
 
 /// No line is made longer than this, however wide the terminal is: longer ones are hard to read.
-const WIDEST: usize = 110;
+pub(super) const WIDEST: usize = 110;
 
 /// How long lines may be: as wide as the terminal, within reason. `COLUMNS` comes first, as in `--help`.
 pub(super) fn width() -> usize {

@@ -118,7 +118,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
             let ranking = impact::impact(&loaded, &options, &mut progress::counting_runs(arguments.jobs))?;
             let text = match (is_json, is_markdown) {
                 (true, _) => json::line(&json::value(results::impact::Ranking::of(&ranking, folder))),
-                (_, true) => report::ranking(&ranking, verbose).markdown(),
+                (_, true) => report::markdown(&ranking, verbose),
                 _ => report::text(cx, &ranking, folder, verbose),
             };
             let verdict = if ranking.is_complete() { Verdict::Pass } else { Verdict::Unknown };

@@ -1,7 +1,7 @@
 //! A ranking and a comparison as documents.
 
 use super::{PAGE, words};
-use crate::layout::{self, Block, Cell, Document, FACT, Table, fact, wrapped};
+use crate::layout::{self, Block, Cell, Document, FACT, Table, WIDEST, broken, fact};
 use crate::numbers::{count, short, thousands};
 use crate::output::BAD;
 use crate::{Context, text};
@@ -17,7 +17,7 @@ const EVENTS_SHOWN: usize = 5;
 
 /// The ranking for a terminal. `folder` has the files that were written.
 pub(crate) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -> String {
-    let document = self::ranking(ranking, is_verbose);
+    let document = summarised(ranking, is_verbose, EVENTS_SHOWN, layout::width());
     let mut out = document.terminal(layout::width());
     if let (Some(folder), Some(worst)) = (folder, ranking.rows.first()) {
         out.extend((!matches!(document.0.last(), Some(Block::Fact(..)))).then_some('\n'));
@@ -27,16 +27,20 @@ pub(crate) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_ve
     out
 }
 
+pub(super) fn markdown(ranking: &Ranking, is_verbose: bool) -> String {
+    summarised(ranking, is_verbose, SHOWN, WIDEST).markdown()
+}
+
 /// The worst rows or all of them, and their cures.
-pub(super) fn ranking(ranking: &Ranking, is_verbose: bool) -> Document {
+fn summarised(ranking: &Ranking, is_verbose: bool, events_shown: usize, width: usize) -> Document {
     let shown = |most| if is_verbose { usize::MAX } else { most };
     let mut blocks = vec![
         Block::Heading(ranking.title.clone()),
         Block::Note(words::method(ranking)),
         failures(ranking, shown(SHOWN)),
         single_points(ranking),
-        events(ranking, shown(EVENTS_SHOWN)),
-        Block::Cards(cures(ranking, 1)),
+        events(ranking, shown(events_shown)),
+        Block::Cards(cures(ranking, 1, width)),
     ];
     blocks.extend(facts(words::remarks(ranking)));
     Document(blocks)
@@ -44,7 +48,7 @@ pub(super) fn ranking(ranking: &Ranking, is_verbose: bool) -> Document {
 
 /// The whole ranking, with the lines of every cure and a key to its numbers.
 pub(super) fn page(ranking: &Ranking) -> String {
-    let cures = cures(ranking, usize::MAX);
+    let cures = cures(ranking, usize::MAX, WIDEST);
     let mut blocks = vec![
         Block::Heading(ranking.title.clone()),
         Block::Note(format!("What every single failure costs, the worst first. {}", words::method(ranking))),
@@ -115,7 +119,7 @@ fn cell((share, loss): (Share, &Loss)) -> Cell {
 }
 
 /// A card for each row whose cures were tried. So many of its best cures come with their lines.
-fn cures(ranking: &Ranking, detailed: usize) -> Vec<Document> {
+fn cures(ranking: &Ranking, detailed: usize, width: usize) -> Vec<Document> {
     let card = |row: &Row| {
         let mut blocks = vec![Block::Heading(words::failure(row))];
         for (number, tried) in row.helpful().enumerate() {
@@ -125,7 +129,7 @@ fn cures(ranking: &Ranking, detailed: usize) -> Vec<Document> {
             if number < detailed {
                 // As a comment, the caveat may be pasted with the rest.
                 let caveat =
-                    cure.caveat.iter().map(|caveat| format!("# {}", wrapped(caveat, FACT).replace(FACT, "# ")));
+                    cure.caveat.iter().map(|caveat| format!("# {}", broken(caveat, FACT, width).replace(FACT, "# ")));
                 let code = cure.pasted().lines().map(str::to_owned).chain(caveat).collect::<Vec<_>>();
                 blocks.push(Block::Code("", code.join("\n")));
                 let manifests = Vec::from_iter(cure.manifests.iter().flat_map(|change| change.lines()));
