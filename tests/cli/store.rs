@@ -35,7 +35,7 @@ fn each_stage_has_its_text_its_hints_and_its_solution_in_both_languages() {
 fn each_mistake_that_a_rule_names_has_advice() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut files = walk::files(&root.join("crates/programs/src/store/rules"), "rs");
-    files.push(root.join("crates/cli/src/store/failure.rs"));
+    files.push(root.join("crates/ops/src/store/diagnosis.rs"));
     let code: String = files.iter().map(|file| fs::read_to_string(file).unwrap()).collect();
     let is_name = |text: &&str| text.contains('-') && text.chars().all(|it| it.is_ascii_lowercase() || it == '-');
     let is_other = |name: &&str| name.starts_with("store-") || *name == "cas-register";
