@@ -1,6 +1,6 @@
 //! `faultlab schema`: the JSON Schema of scenario files.
 
-use super::{Exit, catalogue, output};
+use super::{Context, Exit, output};
 
 /// Print the JSON Schema of scenario files, for editors
 ///
@@ -9,9 +9,8 @@ use super::{Exit, catalogue, output};
 #[derive(clap::Args)]
 pub(super) struct Arguments {}
 
-pub(super) fn run(_: &Arguments) -> super::Result {
-    let schema = faultlab_scenario::catalogue_schema(catalogue::all());
-    let text = serde_json::to_string_pretty(&schema).expect("a schema is plain data");
-    output::data(&(text + "\n"))?;
+pub(super) fn run(cx: &Context, _: &Arguments) -> super::Result {
+    let schema = faultlab_scenario::catalogue_schema(&cx.patterns);
+    output::data(&crate::json::pretty(&schema))?;
     Ok(Exit::Passed)
 }

@@ -17,18 +17,28 @@
 //! No operation prints, writes a file or looks at a clock. To limit its time, cancel the token from another thread. `sweep`, `shrink` and
 //! `check` can also be ended by the callback, and then return what they have found. Results do not depend on the number of threads.
 
+#[cfg(feature = "api")]
+pub mod api;
+#[cfg(feature = "command")]
+pub mod book;
 pub mod capacity;
 pub mod changes;
 pub mod check;
 mod control;
 mod error;
+#[cfg(feature = "command")]
+pub mod glomers;
 pub mod impact;
 #[cfg(feature = "import")]
 pub mod import;
+#[cfg(feature = "command")]
+pub mod journal;
 pub mod judge;
 mod load;
 pub mod run;
 pub mod shrink;
+#[cfg(feature = "command")]
+pub mod store;
 pub mod sweep;
 mod what_if;
 

@@ -4,22 +4,27 @@ use super::table::{said, table, tell};
 use super::{Arguments, Line, Story, line, our_fault};
 use crate::files::{self, Batch};
 use crate::numbers::count;
-use crate::output::{self, BOLD, styled};
-use crate::sweep_report::undrawable;
-use crate::{Exit, interrupt};
-use faultlab_render::charts::{self, Format, Rate, Rates};
+use crate::output::{self};
+
+use crate::{Context, Exit, interrupt};
+use faultlab_render::charts::{self, Rate, Rates};
 use faultlab_scenario::{AnyPattern, Bug};
 use serde_json::{Value, json};
 
 /// Measures one row after the other, and shows them.
-pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::Result {
+pub(super) fn show(
+    cx: &Context,
+    arguments: &Arguments,
+    pattern: &dyn AnyPattern,
+    planted: &[Option<Bug>],
+) -> crate::Result {
     let folder = arguments.out.join(pattern.name()).join("bugs");
     // Made before hours of work, not after them.
-    files::check_results(&folder, |_| true)?;
-    let batch = Batch::new(&folder)?;
+    files::check_results(cx, &folder, |_| true)?;
+    let batch = Batch::new(cx, &folder)?;
     let mut lines = Vec::new();
     for bug in planted.iter().take_while(|_| !interrupt::asked()) {
-        lines.push(line(arguments, pattern, *bug)?);
+        lines.push(line(cx, arguments, pattern, *bug)?);
     }
     let interrupted = interrupt::asked();
     let board = json_of(arguments, pattern, &lines);
@@ -31,7 +36,7 @@ pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[O
         true => output::note("Interrupted: nothing was written"),
         false => {
             write(batch, arguments, pattern, &lines, &board)?;
-            output::note(&format!("Wrote {}", styled(BOLD, &folder.display().to_string())));
+            output::wrote(&folder);
         }
     }
     if let Some(exit) = our_fault(lines.iter().map(|line| &line.row)) {
@@ -84,7 +89,7 @@ fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> V
         "pattern": pattern.name(),
         "seeds": arguments.seeds,
         "from": arguments.from,
-        "mix": arguments.mix().to_string(),
+        "mix": arguments.mix(pattern).to_string(),
         "order": arguments.order.to_string(),
         "rows": lines.iter().map(line).collect::<Vec<_>>(),
     })
@@ -99,10 +104,7 @@ fn write(
 ) -> crate::Result<()> {
     batch.put("bugs.json", crate::json::pretty(board))?;
     let rates = rates(arguments, pattern, lines);
-    for format in [Some(Format::Svg), arguments.png.then_some(Format::Png)].into_iter().flatten() {
-        let chart = charts::draw_rates(&rates, format).map_err(undrawable)?;
-        batch.put(&format!("bugs.{}", format.extension()), &chart.bytes)?;
-    }
+    crate::charts::add(&mut batch, "bugs", arguments.png, |format| charts::draw_rates(&rates, format))?;
     batch.finish()
 }
 
@@ -122,7 +124,7 @@ fn rates(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Rat
             "faultlab bugs {}  ·  at most {} each  ·  {}  ·  order {}  ·  Faultlab {}",
             pattern.name(),
             count(arguments.seeds, "seed"),
-            arguments.mix(),
+            arguments.mix(pattern),
             arguments.order,
             env!("CARGO_PKG_VERSION")
         ),

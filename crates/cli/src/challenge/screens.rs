@@ -1,29 +1,30 @@
 //! What `faultlab challenge` prints.
 
 use super::Entry;
-use crate::layout::{FACT, columns, fact, first_hints, one_line, wrapped};
+use crate::Context;
+use crate::layout::{Cell, FACT, Table, columns, fact, first_hints, one_line, wrapped};
 use crate::output::{BAD, BOLD, DIM, GOOD, styled};
-use faultlab_api::challenge::{Brief, Goal, Grade, Outcome};
+use faultlab_ops::api::challenge::{Brief, Goal, Grade, Outcome};
 use faultlab_render::text::Dictionary;
 use std::fmt::Write as _;
 
-pub(super) fn list(all: &[Entry], words: &Dictionary) -> String {
-    let width = all.iter().map(|entry| entry.name.len()).max().unwrap_or(0);
-    let mut out = String::new();
+pub(super) fn list(cx: &Context, all: &[Entry], words: &Dictionary) -> String {
+    let mut rows = Vec::new();
     let mut unsolved = Vec::new();
     for entry in all {
-        let is_solved = entry.grade().is_ok_and(|grade| grade.solved);
+        let is_solved = entry.grade(cx).is_ok_and(|grade| grade.solved);
         let state = match (is_solved, entry.file.exists()) {
-            (true, _) => styled(GOOD, &padded(&words.tr("solved"), 7)),
-            (false, true) => padded(&words.tr("started"), 7),
-            (false, false) => "       ".to_owned(),
+            (true, _) => Cell::styled(GOOD, words.tr("solved")),
+            (false, true) => words.tr("started").into(),
+            (false, false) => Cell::default(),
         };
         if !is_solved {
-            unsolved.push(entry.name);
+            unsolved.push(&entry.name);
         }
-        let level = styled(DIM, &padded(&words.tr(entry.challenge.level.word()), 6));
-        let _ = writeln!(out, "{:width$}  {level}  {state}  {}", entry.name, words.tr(&entry.challenge.title));
+        let level = Cell::styled(DIM, words.tr(entry.challenge.level.word()));
+        rows.push([Cell::from(&entry.name), level, state, words.tr(&entry.challenge.title).into()]);
     }
+    let mut out = Table::list().widths(&[0, 6, 7]).rows(rows).to_string();
     let [solved, count] = [all.len() - unsolved.len(), all.len()].map(|count| count.to_string());
     let _ = write!(out, "\n{}", words.fill("{1} of {2} are solved in this folder.", &[&solved, &count]));
     if let Some(next) = unsolved.first() {
@@ -39,7 +40,7 @@ pub(super) fn brief(entry: &Entry, brief: &Brief, is_new: bool, words: &Dictiona
     out += &format!("{}\n\n", paragraph(&words.tr(&challenge.story)));
     let settings = brief.settings.iter().map(|setting| format!("{}: {}", setting.key, words.tr(&setting.about)));
     out += &facts(&words.tr("Change"), settings);
-    out += &facts(&words.tr("Budget"), brief.budget.iter().map(|budget| words.recognised(budget)));
+    out += &facts(&words.tr("Budget"), brief.budget.iter().map(|budget| words.say(budget)));
     out += &facts(&words.tr("Goals"), brief.goals.iter().map(|it| goal(it, words)));
     let next = match is_new {
         true => words.fill("Wrote {1}. Edit it, and then:", &[&file]),
@@ -52,11 +53,10 @@ pub(super) fn brief(entry: &Entry, brief: &Brief, is_new: bool, words: &Dictiona
         (format!("faultlab run {file}"), words.tr("see what happens")),
         (format!("faultlab explain {}", challenge.page), words.tr("read about the pattern")),
     ];
-    let width = commands.iter().map(|(command, _)| command.len()).max().unwrap_or(0);
-    for (command, about) in commands {
-        let _ = writeln!(out, "  {command:width$}  {}", styled(DIM, &about));
-    }
-    out
+    out + &Table::list()
+        .indent(2)
+        .rows(commands.map(|(command, about)| [command.into(), Cell::styled(DIM, about)]))
+        .to_string()
 }
 
 fn goal(goal: &Goal, words: &Dictionary) -> String {
@@ -80,11 +80,8 @@ pub(super) fn grade(entry: &Entry, grade: &Grade, words: &Dictionary) -> String 
         }
         out += &line(outcome.met, &result(outcome, words), words);
     }
-    let _ = writeln!(
-        out,
-        "\n{}",
-        styled(if grade.solved { GOOD } else { BAD }, &wrapped(&words.recognised(&grade.headline), ""))
-    );
+    let _ =
+        writeln!(out, "\n{}", styled(if grade.solved { GOOD } else { BAD }, &wrapped(&words.say(&grade.headline), "")));
     if grade.solved {
         let _ = writeln!(out, "{}\n", paragraph(&words.tr(&challenge.lesson)));
         out += &fact(&words.tr("Read"), &format!("faultlab explain {}", challenge.page));

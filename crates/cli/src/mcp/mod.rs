@@ -6,11 +6,12 @@
 //! | `protocol` | tells what a message asks, and writes replies |
 //! | `server` | starts calls on threads, and ends them when they are cancelled or reach a limit |
 //! | `tools/` | the list of tools, and what each does |
-//! | `input` | the arguments of a call |
+//! | `arguments`, `input` | the arguments of each tool, and how those of a call are checked |
 //! | `source` | the scenario that a call names, with its command and its link |
 //! | `answer` | a text that fits the limit |
 
 mod answer;
+mod arguments;
 mod input;
 mod lines;
 mod protocol;
@@ -19,7 +20,7 @@ mod source;
 mod tools;
 
 use super::output::Failure;
-use super::{Exit, Result, files};
+use super::{Context, Exit, Result, files};
 use faultlab_scenario::sandbox;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -52,8 +53,9 @@ pub(super) struct Arguments {
 }
 
 /// What holds for all calls.
-#[derive(Clone)]
-struct Settings {
+struct Shared {
+    cx: Context,
+    kept: source::Kept,
     /// It ends with a slash.
     site: String,
     time: Duration,
@@ -61,7 +63,7 @@ struct Settings {
     memory: u64,
 }
 
-pub(super) fn run(arguments: &Arguments) -> Result {
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> Result {
     let folder = arguments.folder.canonicalize().map_err(|error| files::unreadable(&arguments.folder, &error))?;
     // The paths in calls, and those in the commands of answers, begin here.
     std::env::set_current_dir(&folder).map_err(|error| {
@@ -71,7 +73,13 @@ pub(super) fn run(arguments: &Arguments) -> Result {
     sandbox::confine(folder);
     let site = arguments.site.clone().or_else(published_site).unwrap_or_else(|| LOCAL_SITE.to_owned());
     let time = Duration::from_secs(arguments.within);
-    server::serve(Settings { site, time, memory: u64::from(arguments.memory) << 20 })?;
+    server::serve(Shared {
+        cx: cx.clone(),
+        kept: source::Kept::default(),
+        site,
+        time,
+        memory: u64::from(arguments.memory) << 20,
+    })?;
     Ok(Exit::Passed)
 }
 

@@ -2,9 +2,9 @@
 
 use crate::files::Batch;
 use crate::numbers::count;
-use crate::output::{self, BOLD, Failure, styled};
-use faultlab_api::results::study::Sheet;
+use crate::{Context, output};
 use faultlab_core::engine::Span;
+use faultlab_ops::api::results::study::Sheet;
 use faultlab_render::charts::{self, Chart, ChartError, Curve, Curves, Format, Known, Laws, Place, Point};
 use faultlab_scenario::study::{By, Figure, Law, Line, Published, Statistic};
 use faultlab_search::explore::study::{Comparison, Measured};
@@ -13,19 +13,13 @@ use std::path::Path;
 pub(super) const FOLDER: &str = "studies";
 
 /// Draws and writes every figure of the study.
-pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
+pub(super) fn draw(cx: &Context, out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
     let folder = out.join(FOLDER);
-    let mut batch = Batch::new(&folder)?;
+    let mut batch = Batch::new(cx, &folder)?;
     let mut written = Vec::new();
     let mut add = |name: &str, draw: &dyn Fn(Format) -> Result<Chart, ChartError>| -> crate::Result<()> {
-        for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {
-            let chart = draw(format)
-                .map_err(|error| Failure::input(format!("the chart cannot be drawn: {error}"), "report this"))?;
-            let name = format!("{name}.{}", format.extension());
-            batch.put(&name, &chart.bytes)?;
-            written.push(folder.join(name));
-        }
-        Ok(())
+        written.extend(crate::charts::formats(png).map(|format| folder.join(format!("{name}.{}", format.extension()))));
+        crate::charts::add(&mut batch, name, png, draw)
     };
     for figure in sheet.figures {
         let curves = curves(sheet, figure);
@@ -38,7 +32,7 @@ pub(super) fn draw(out: &Path, png: bool, sheet: &Sheet) -> crate::Result<()> {
     }
     batch.finish()?;
     for place in written {
-        output::note(&format!("Wrote {}", styled(BOLD, &place.display().to_string())));
+        output::wrote(&place);
     }
     Ok(())
 }

@@ -1,28 +1,21 @@
 //! `faultlab store`: the track in which a learner builds a replicated store.
 //!
-//! | file | job |
-//! |---|---|
-//! | `track` | the stages, their scenarios, and their pages in the book |
-//! | `project` | the learner's folder: its settings, its build and its progress |
-//! | `check`, `failure` | the runs of a stage, and how one that fails is told |
-//! | `proof` | the last sweep, and its page |
-//!
-//! The rules by which a run is judged are in `faultlab-programs`, so that `faultlab run` repeats a failure.
+//! The course itself is in `faultlab_ops::store`. Here `project` has the learner's folder, `check` and
+//! `failure` print the runs of a stage, and `proof` prints the last sweep and writes its page.
 
 mod check;
 mod failure;
 mod project;
 mod proof;
-mod track;
 
-use super::layout::{fact, first_hints};
+use super::layout::{fact, first_hints, wrapped};
 use super::numbers::how_many;
 use super::output::{self, BOLD, DIM, Failure, GOOD, styled};
-use super::{Exit, catalogue};
+use super::{Context, Exit};
+use faultlab_ops::store::{Stage, Track, item, prose};
 use faultlab_render::text::{Dictionary, Locale};
 use project::Project;
 use std::path::PathBuf;
-use track::{Stage, Track};
 
 /// Build your own replicated key-value store in ten stages, and have it checked under faults
 ///
@@ -98,29 +91,29 @@ enum Action {
     },
 }
 
-pub(super) fn run(arguments: &Arguments) -> super::Result {
-    let track = Track::read()?;
+pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    let track = Track::read(cx.book())?;
     let action = arguments.action.as_ref().unwrap_or(&Action::List);
-    let project = if matches!(action, Action::Start { .. }) { None } else { Project::here()? };
+    let project = if matches!(action, Action::Start { .. }) { None } else { Project::here(cx)? };
     let remembered = project.as_ref().map(|project| project.locale).unwrap_or_default();
     let locale = Locale::chosen_or(arguments.lang, remembered)
         .map_err(|why| Failure::input(why, "unset the variable, or pass --lang"))?;
-    let words = &if locale == Locale::Chinese { Dictionary::read(catalogue::chinese()) } else { Dictionary::default() };
+    let words = &cx.dictionary(locale);
     let passed = project.as_ref().map(|_| project::passed()).unwrap_or_default();
     let choose = |name: &Option<String>| track.choose(name.as_deref(), &passed);
     let checker = || {
         let help = "go to the folder of your store, or begin one with `faultlab store start my-store`";
         let project = project.as_ref().ok_or_else(|| Failure::input("there is no store.toml here", help))?;
-        check::Checker::new(&track, project, words)
+        check::Checker::new(cx, &track, project, words)
     };
     let text = match action {
         Action::List => list(&track, &passed, project.is_some(), words),
         Action::Start { folder, run, build } => {
-            project::start(folder, run.as_deref(), build.as_deref(), locale, words)?
+            project::start(cx, folder, run.as_deref(), build.as_deref(), locale, words)?
         }
-        Action::Show { stage } => choose(stage)?.text(words),
+        Action::Show { stage } => page(choose(stage)?, words),
         Action::Hint { stage, number } => hints(choose(stage)?, usize::from(*number), words),
-        Action::Solution { stage } => solution(choose(stage)?),
+        Action::Solution { stage } => solution(cx, choose(stage)?),
         Action::Check { stage, scenario, seeds, no_shrink } => {
             let stage = choose(stage)?;
             let scenario = scenario.as_deref().map(|name| stage.scenario(name)).transpose()?;
@@ -150,8 +143,28 @@ fn list(track: &Track, passed: &[String], is_started: bool, words: &Dictionary) 
     format!("{out}\n{}", fact(&words.tr("Next"), &next))
 }
 
+/// The page of a stage for a terminal, without the hints.
+fn page(stage: &Stage, words: &Dictionary) -> String {
+    let mut out = String::new();
+    let mut is_code = false;
+    for line in stage.page.lines().take_while(|line| *line != "## Hints") {
+        if line.starts_with("```") {
+            is_code = !is_code;
+            continue;
+        }
+        out += &match item(line) {
+            _ if is_code => format!("    {line}").trim_end().to_owned(),
+            Some((mark, text)) => format!("{mark} {}", wrapped(&prose(text, words), &" ".repeat(mark.len() + 1))),
+            None if line.starts_with('#') => styled(BOLD, &prose(line.trim_start_matches(['#', ' ']), words)),
+            None => wrapped(&prose(line, words), ""),
+        };
+        out.push('\n');
+    }
+    out + &format!("faultlab store check {0}\nfaultlab store hint {0}\n", stage.name)
+}
+
 fn hints(stage: &Stage, number: usize, words: &Dictionary) -> String {
-    let hints: Vec<String> = stage.hints().into_iter().map(|hint| track::prose(hint, words)).collect();
+    let hints: Vec<String> = stage.hints().into_iter().map(|hint| prose(hint, words)).collect();
     let more = match number < hints.len() {
         true => format!("faultlab store hint {} --number {}", stage.name, number + 1),
         false => format!("faultlab store solution {}", stage.name),
@@ -159,9 +172,10 @@ fn hints(stage: &Stage, number: usize, words: &Dictionary) -> String {
     first_hints(&hints, number, words) + &fact(&words.tr("More"), &more)
 }
 
-fn solution(stage: &Stage) -> String {
+fn solution(cx: &Context, stage: &Stage) -> String {
     let file = |name: &String| {
-        let code = track::carried(&format!("reference/{name}")).expect("a test finds each file of the reference");
+        let code = faultlab_ops::book::file(cx.book(), &format!("store/reference/{name}"))
+            .expect("a test finds each file of the reference");
         format!("{} {}\n\n{code}", styled(DIM, "//"), styled(BOLD, &format!("demos/raft/{name}")))
     };
     stage.solution.iter().map(file).collect::<Vec<_>>().join("\n")

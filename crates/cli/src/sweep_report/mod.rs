@@ -9,13 +9,14 @@ pub(super) use explanation::Explanation;
 use super::files::Batch;
 use super::layout::wrapped;
 use super::numbers::{count, short, thousands};
-use super::output::{self, BOLD, DIM, Failure, styled};
+use super::output::{self, BOLD, DIM, styled};
 use super::run::{CARDS, ci};
 use super::text::{self, verdict};
+use crate::Context;
 use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
-use faultlab_render::charts::{self, Chart, Format, Rate, Rates, Spread, Spreads};
+use faultlab_render::charts::{self, Rate, Rates, Spread, Spreads};
 use faultlab_scenario::Class;
 use faultlab_search::explore::statistics::wilson;
 use faultlab_search::explore::tally::{Measured, Note, OurFault, Subject, Summary, Tally, Verdicts};
@@ -25,6 +26,7 @@ use std::path::Path;
 
 /// What is shown.
 pub(super) struct Shown<'a> {
+    pub(super) cx: &'a Context,
     /// The scenario's file.
     pub(super) file: &'a Path,
     /// The version of Faultlab that ran the seeds.
@@ -82,7 +84,7 @@ impl Shown<'_> {
             doubts: &self.explanation.doubts,
             gap: self.gap(),
             notes: self.tally.notes(),
-            untested: text::never_tested(self.tally, &self.subject.pattern),
+            untested: text::never_tested(self.cx, self.tally, &self.subject.pattern),
             unpromised: text::Unpromised::all(self.explanation.unpromised.clone()),
         }
     }
@@ -131,7 +133,7 @@ impl Shown<'_> {
     pub(super) fn as_test(&self) -> ci::Outcome {
         let broken = self.tally.properties().iter().filter_map(|(name, property)| {
             let example = property.fewest_events.as_ref()?;
-            let replay = text::replay(self.file, &text::plan_options(example, &self.subject.order));
+            let replay = text::replay(self.cx, self.file, &text::plan_options(example, &self.subject.order));
             Some((name.clone(), format!("{} (in {}; replay: {replay})", example.seen, count(property.broken, "seed"))))
         });
         let complaints: Vec<_> = match self.verdict() {
@@ -185,8 +187,8 @@ const NAMES: [&str; 6] =
     ["summary.json", CARDS, "charts/rates.svg", "charts/rates.png", "charts/spreads.svg", "charts/spreads.png"];
 
 /// Removes what an earlier sweep left in the folder.
-pub(super) fn forget(folder: &Path) -> super::Result<()> {
-    let mut batch = Batch::new(folder)?;
+pub(super) fn forget(cx: &Context, folder: &Path) -> super::Result<()> {
+    let mut batch = Batch::new(cx, folder)?;
     NAMES.iter().for_each(|name| batch.without(name));
     batch.finish()
 }
@@ -202,32 +204,11 @@ pub(super) fn add(batch: &mut Batch, shown: &Shown<'_>, png: bool) -> super::Res
         batch.put(CARDS, cards.join("\n"))?;
     }
     if png {
-        warn_of_letters(&subject.title);
+        crate::charts::warn_of_letters(&subject.title);
     }
     let (rates, spreads) = (rates(shown), spreads(shown));
-    for format in [Some(Format::Svg), png.then_some(Format::Png)].into_iter().flatten() {
-        let draw = || Ok([charts::draw_rates(&rates, format)?, charts::draw_spreads(&spreads, format)?]);
-        for Chart { name, bytes } in draw().map_err(undrawable)? {
-            batch.put(&format!("charts/{name}.{}", format.extension()), &bytes)?;
-        }
-    }
-    Ok(())
-}
-
-/// A chart that cannot be drawn.
-pub(super) fn undrawable(error: charts::ChartError) -> Failure {
-    Failure::input(
-        format!("the charts cannot be drawn: {error}"),
-        "nothing that was measured is lost; please report this",
-    )
-}
-
-/// Says which letters of a text charts of pixels cannot show.
-pub(super) fn warn_of_letters(text: &str) {
-    let missing = charts::missing_letters(text);
-    if !missing.is_empty() {
-        output::note(&format!("The PNG charts cannot show these letters: {missing}. The SVG charts can."));
-    }
+    crate::charts::add(batch, "charts/rates", png, |format| charts::draw_rates(&rates, format))?;
+    crate::charts::add(batch, "charts/spreads", png, |format| charts::draw_spreads(&spreads, format))
 }
 
 /// Where a chart comes from.

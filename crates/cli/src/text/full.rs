@@ -4,29 +4,30 @@ use super::{
     card, found, head, mark, percent, purpose, quantile, reason, remark, replay, services, throughput, unpromised,
     unpromised_line, uptime, verdict,
 };
-use crate::layout::{self, wrapped};
+use crate::Context;
+use crate::layout::{self, Table, wrapped};
 use crate::numbers::{count, moment, thousands};
 use crate::output::{BOLD, DIM, styled};
 use faultlab_check::PropertyStatus;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::KindCounts;
-use faultlab_scenario::{AnyScenario, Expectation, FaultReport, PropertyReport, Purpose, RunReport, Status};
+use faultlab_scenario::{AnyScenario, FaultReport, PropertyReport, Purpose, RunReport, Status};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
 /// The whole summary; `options` are those that replay the run.
-pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, options: &str) -> String {
-    let mut out = head(report, &format!(" · {}", count(report.stats.events, "event"))) + "\n";
+pub(crate) fn full(cx: &Context, path: &Path, scenario: &dyn AnyScenario, report: &RunReport, options: &str) -> String {
+    let mut out = head(cx, report, &format!(" · {}", count(report.stats.events, "event"))) + "\n";
     let _ = writeln!(out, "{}{}\n", verdict(report.verdict), reason(report));
-    properties(&mut out, report, "Guarantees", Purpose::Guarantee);
-    match unpromised_line(unpromised(scenario, report)) {
+    properties(cx, &mut out, report, "Guarantees", Purpose::Guarantee);
+    match unpromised_line(unpromised(cx, scenario, report)) {
         line if line.is_empty() => {}
         line => out += &(line + "\n"),
     }
-    properties(&mut out, report, "Coverage", Purpose::Coverage);
-    properties(&mut out, report, "Self-checks", Purpose::SelfCheck);
-    failure(&mut out, scenario, report, &replay(path, options));
+    properties(cx, &mut out, report, "Coverage", Purpose::Coverage);
+    properties(cx, &mut out, report, "Self-checks", Purpose::SelfCheck);
+    failure(cx, &mut out, scenario, report, &replay(cx, path, options));
     expectations(&mut out, report);
     operations(&mut out, report);
     if let Some(graph) = report.graph() {
@@ -41,19 +42,19 @@ pub(crate) fn full(path: &Path, scenario: &dyn AnyScenario, report: &RunReport, 
     for remark in report.stats.remarks() {
         let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, remark.about), wrapped(&remark.text, "  "));
     }
-    match super::profiles::in_words(scenario, |kind| report.troubles.contains_key(kind)) {
+    match super::profiles::in_words(cx, scenario, |kind| report.troubles.contains_key(kind)) {
         text if text.is_empty() => {}
         text => out += &format!("{}\n  {}\n\n", styled(BOLD, "Profile"), wrapped(&text, "  ")),
     }
     let _ = writeln!(out, "{} {}", styled(BOLD, "Digest"), report.digest);
-    let _ = writeln!(out, "{} {}", styled(BOLD, "Replay"), replay(path, options));
+    let _ = writeln!(out, "{} {}", styled(BOLD, "Replay"), replay(cx, path, options));
     out
 }
 
 /// How the first property broke; how the others did stands in the files.
-fn failure(out: &mut String, scenario: &dyn AnyScenario, report: &RunReport, replay: &str) {
+fn failure(cx: &Context, out: &mut String, scenario: &dyn AnyScenario, report: &RunReport, replay: &str) {
     let Some((first, rest)) = report.failures.split_first() else { return };
-    let text = card(scenario, report, first, replay);
+    let text = card(cx, scenario, report, first, replay);
     let (head, body) = text.split_once('\n').unwrap_or((&text, ""));
     let _ = write!(out, "{}\n{body}", styled(BOLD, head));
     if !rest.is_empty() {
@@ -65,9 +66,9 @@ fn failure(out: &mut String, scenario: &dyn AnyScenario, report: &RunReport, rep
 }
 
 /// The properties that have this purpose, under a heading.
-fn properties(out: &mut String, report: &RunReport, heading: &str, wanted: Purpose) {
+fn properties(cx: &Context, out: &mut String, report: &RunReport, heading: &str, wanted: Purpose) {
     let properties: Vec<&PropertyReport> =
-        report.properties.iter().filter(|property| purpose(report, property) == wanted).collect();
+        report.properties.iter().filter(|property| purpose(cx, report, property) == wanted).collect();
     let Some(width) = properties.iter().map(|property| property.judged.claim.name.len()).max() else { return };
     let _ = writeln!(out, "{}", styled(BOLD, heading));
     for property in properties {
@@ -92,22 +93,11 @@ fn expectations(out: &mut String, report: &RunReport) {
         return;
     }
     let _ = writeln!(out, "{}", styled(BOLD, "Expectations"));
-    let wanted = |expectation: &Expectation| format!("{} {}", expectation.name, expectation.bound);
-    let width = report.expectations.iter().map(|expectation| wanted(expectation).chars().count()).max().unwrap_or(0);
-    for expectation in &report.expectations {
-        let was = match expectation.status {
-            Status::Unknown => "so far it is",
-            _ => "it was",
-        };
-        let _ = writeln!(
-            out,
-            "  {} {:width$}  {was} {}",
-            mark(expectation.status),
-            wanted(expectation),
-            found(report, expectation)
-        );
-    }
-    let _ = writeln!(out);
+    let rows = report.expectations.iter().map(|it| {
+        let was = if it.status == Status::Unknown { "so far it is" } else { "it was" };
+        [format!("{} {} {}", mark(it.status), it.name, it.bound), format!("{was} {}", found(report, it))]
+    });
+    let _ = writeln!(out, "{}", Table::list().indent(2).rows(rows));
 }
 
 fn operations(out: &mut String, report: &RunReport) {
@@ -184,20 +174,13 @@ fn messages(out: &mut String, report: &RunReport) {
     if kinds.is_empty() {
         return;
     }
-    let head = format!(
-        "{:16}{:>10}{:>9}{:>9}{:>9}{:>9}{:>9}",
-        "Messages", "sent", "lost", "twice", "cut", "capped", "dropped"
-    );
-    let _ = writeln!(out, "{}", styled(BOLD, &head));
-    for (kind, counts) in kinds {
-        let numbers = [counts.lost, counts.duplicated, counts.cut, counts.capped, counts.dropped];
-        let _ = write!(out, "  {kind:14}{:>10}", thousands(counts.sent));
-        for number in numbers {
-            let _ = write!(out, "{:>9}", thousands(number));
-        }
-        out.push('\n');
-    }
-    out.push('\n');
+    let rows = kinds.into_iter().map(|(kind, it)| {
+        [format!("  {kind}")]
+            .into_iter()
+            .chain([it.sent, it.lost, it.duplicated, it.cut, it.capped, it.dropped].map(thousands))
+    });
+    let table = Table::new(["Messages", "sent", "lost", "twice", "cut", "capped", "dropped"]);
+    let _ = writeln!(out, "{}", table.widths(&[16, 10, 9, 9, 9, 9, 9]).gap(0).rows(rows));
 }
 
 /// What faults of links did to messages; nothing where there were none.
@@ -222,11 +205,8 @@ fn counters(out: &mut String, report: &RunReport) {
     if report.counters.is_empty() {
         return;
     }
-    let _ = writeln!(out, "{}", styled(BOLD, "Counters"));
-    for (name, count) in &report.counters {
-        let _ = writeln!(out, "  {name:24}{:>8}", thousands(*count));
-    }
-    out.push('\n');
+    let rows = report.counters.iter().map(|(name, count)| [format!("  {name}"), thousands(*count)]);
+    let _ = writeln!(out, "{}", Table::new(["Counters"]).widths(&[26, 8]).gap(0).rows(rows));
 }
 
 /// How fast the run was on this machine: a note, because no two runs agree.

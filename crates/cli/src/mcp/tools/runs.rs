@@ -3,14 +3,15 @@
 use super::Call;
 use crate::layout::one_line;
 use crate::mcp::answer::Answer;
+use crate::mcp::arguments::{self, Plan};
 use crate::mcp::source::{self, attest, command};
 use crate::numbers::{count, thousands};
 use crate::output::Failure;
 use crate::sweep_report::share;
 use crate::{Result, text};
-use faultlab_api::results;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
+use faultlab_ops::api::results;
 use faultlab_ops::sweep::Swept;
 use faultlab_ops::{self as ops, Loaded};
 use faultlab_report::words::clip;
@@ -22,8 +23,8 @@ use std::fmt::Write as _;
 /// How many seeds a sweep has unless the call says otherwise.
 const SEEDS: u64 = 200;
 
-pub(super) fn validate(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+pub(super) fn validate(call: &Call, given: arguments::Scenario) -> Result<Answer> {
+    let loaded = source::of(call, given, Plan::default())?;
     let scenario = loaded.scenario();
     let title = one_line(scenario.title());
     let nodes = count(scenario.nodes().len() as u64, "node");
@@ -33,14 +34,14 @@ pub(super) fn validate(call: &Call) -> Result<Answer> {
         let _ = writeln!(out, "! {}", weak.sentences(&weak.gives_up.join(", ")));
     }
     let answer = Answer::new(&out).with("Variants", &variants(&loaded));
-    Ok(attest(&loaded, answer.with("Command", &command(&loaded, "run", &[])), &call.site, None))
+    Ok(attest(call, &loaded, answer.with("Command", &command(call.cx(), &loaded, "run", &[])), None))
 }
 
-pub(super) fn run(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
-    let with_card = call.input.flag("card");
+pub(super) fn run(call: &Call, given: arguments::Run) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, given.plan)?;
+    let with_card = given.card.unwrap_or_default();
     let report = simulate(call, &loaded, with_card)?;
-    let command = command(&loaded, "run", &[]);
+    let command = command(call.cx(), &loaded, "run", &[]);
     if report.end == End::EventLimit && report.failures.is_empty() {
         let [events, time] = [thousands(report.stats.events), crate::numbers::moment(report.ended)];
         let message = format!("the run has not ended after {events} events, at {time} of {}", report.duration);
@@ -48,13 +49,13 @@ pub(super) fn run(call: &Call) -> Result<Answer> {
         return Ok(Answer::error(&Failure::input(message, help)).with("Command", &command));
     }
     let plan = loaded.plan();
-    let mut out = text::brief(&*plan, &report);
+    let mut out = text::brief(call.cx(), &*plan, &report);
     if let Some(failure) = report.failures.first().filter(|_| with_card) {
-        let _ = write!(out, "\n{}", text::card(&*plan, &report, failure, &command));
+        let _ = write!(out, "\n{}", text::card(call.cx(), &*plan, &report, failure, &command));
     }
     // A long body is cut at its end, so the verdict is one of the facts below it.
     let answer = Answer::new(&out).with("Verdict", &text::conclusion(&report)).with("Variants", &variants(&loaded));
-    Ok(attest(&loaded, answer.with("Command", &command), &call.site, Some(&report)))
+    Ok(attest(call, &loaded, answer.with("Command", &command), Some(&report)))
 }
 
 fn variants(loaded: &Loaded) -> String {
@@ -74,23 +75,23 @@ pub(super) fn with_run(answer: Answer, call: &Call, what: &str, loaded: &Loaded)
 }
 
 fn with_report(answer: Answer, call: &Call, what: &str, loaded: &Loaded, report: &RunReport) -> Answer {
-    attest(loaded, answer.with(what, &command(loaded, "run", &[])), &call.site, Some(report))
+    attest(call, loaded, answer.with(what, &command(call.cx(), loaded, "run", &[])), Some(report))
 }
 
-pub(super) fn sweep(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
-    let seeds = call.input.number("seeds").unwrap_or(SEEDS);
-    let from = call.input.number("from").unwrap_or(0);
+pub(super) fn sweep(call: &Call, given: arguments::Sweep) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, Plan::default())?;
+    let seeds = given.seeds.unwrap_or(SEEDS);
+    let from = given.from.unwrap_or(0);
     if seeds == 0 {
         return Err(Failure::input("a sweep needs at least one seed", "ask for more `seeds`, or leave it out"));
     }
     let mut options = ops::sweep::Options::default();
     options.seeds = from..from + seeds;
-    options.fail_fast = call.input.flag("fail_fast");
+    options.fail_fast = given.fail_fast.unwrap_or_default();
     let swept = ops::sweep(&loaded, &options, &mut call.search_control())?;
     let done = swept.tally.verdicts().seeds;
     let mut out = format!("{}\n{}", one_line(loaded.scenario().title()), findings(&swept, seeds));
-    if let Some(text) = text::never_tested_in_words(&swept.tally, loaded.scenario().pattern()) {
+    if let Some(text) = text::never_tested_in_words(call.cx(), &swept.tally, loaded.scenario().pattern()) {
         let _ = writeln!(out, "- {text}");
     }
     if swept.was_interrupted {
@@ -99,14 +100,14 @@ pub(super) fn sweep(call: &Call) -> Result<Answer> {
             writeln!(out, "The time ran out before {} were done. Call again with from = {next}.", count(seeds, "seed"));
     }
     let options = [vec![format!("--seeds={}", done.max(1))], call.input.options(&["from"])].concat();
-    let command = command(&loaded, "sweep", &options);
+    let command = command(call.cx(), &loaded, "sweep", &options);
     let Some((property, example)) = swept.first_failure() else {
         return with_run(Answer::new(&out).with("Command", &command), call, "As written", &loaded);
     };
     let mut first = loaded.source().clone();
     first.seed = Some(example.seed);
     first.class = example.class;
-    let first = source::load(first)?;
+    let first = source::load(call.cx(), first)?;
     let plan = format!("seed = {} and class = {}", example.seed, example.class);
     let _ = writeln!(out, "\nThe first failure has {plan}. `run` and `shrink` take both.");
     let _ = writeln!(out, "{property}: {}", example.seen);
@@ -147,10 +148,10 @@ fn findings(swept: &Swept, asked_seeds: u64) -> String {
     out + "Bounds in [expect] apply only to the seeds that run the file as written.\n"
 }
 
-pub(super) fn shrink(call: &Call) -> Result<Answer> {
-    let loaded = source::of(&call.input)?;
+pub(super) fn shrink(call: &Call, given: arguments::Shrink) -> Result<Answer> {
+    let loaded = source::of(call, given.scenario, given.plan)?;
     let mut options = ops::shrink::Options::default();
-    options.property = call.input.text("property").map(str::to_owned);
+    options.property = given.property;
     let shrunk = ops::shrink(&loaded, &options, &mut call.search_control())?;
     let size = |faults: usize, events| format!("{} and {}", count(faults as u64, "fault"), count(events, "event"));
     let before = size(shrunk.sizes.0.faults, shrunk.events.0);
@@ -161,12 +162,16 @@ pub(super) fn shrink(call: &Call) -> Result<Answer> {
     }
     let text = results::shrink::text(&shrunk);
     let _ = writeln!(out, "\n```toml\n{text}```");
-    let smallest = source::load(source::in_memory("shrunk", &text)?)?;
+    let smallest = source::load(call.cx(), source::in_memory(call, "shrunk", &text)?)?;
     let report = simulate(call, &smallest, true)?;
     if let Some(failure) = report.failures.first() {
-        let _ = write!(out, "\n{}", text::card(&*smallest.plan(), &report, failure, &command(&smallest, "run", &[])));
+        let _ = write!(
+            out,
+            "\n{}",
+            text::card(call.cx(), &*smallest.plan(), &report, failure, &command(call.cx(), &smallest, "run", &[]))
+        );
     }
     let options = [call.input.options(&["property"]), vec![format!("--out={}", smallest.source().name)]].concat();
-    let answer = Answer::new(&out).with("Command", &command(&loaded, "shrink", &options));
+    let answer = Answer::new(&out).with("Command", &command(call.cx(), &loaded, "shrink", &options));
     Ok(with_report(answer, call, "Result", &smallest, &report))
 }
