@@ -168,7 +168,7 @@ fn links_lead_somewhere() {
 fn the_summary_has_every_page() {
     let summary = fs::read_to_string(book().join("SUMMARY.md")).unwrap();
     let listed: Vec<PathBuf> = links(&summary).map(|link| book().join(link)).collect();
-    // The generator adds the pages of the catalogue, and `book/test` checks them.
+    // The generator adds the pages of the catalogue, and `cargo xtask book` checks them.
     for (page, _) in pages().iter().filter(|(page, _)| !page.ends_with("SUMMARY.md") && !page.ends_with("page.md")) {
         assert!(listed.contains(page), "{} is not in the summary", page.display());
     }

@@ -1,4 +1,4 @@
-// The simulator in a browser, with the module `consensus`: its client, and a live figure. `book/test` builds both first.
+// The simulator in a browser, with the module `consensus`: its client, and a live figure. `cargo xtask book` builds both first.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';

@@ -1,4 +1,4 @@
-// The built site: its links, its search, and its pages in a browser. `book/test` builds it first.
+// The built site: its links, its search, and its pages in a browser. `cargo xtask book` builds it first.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';

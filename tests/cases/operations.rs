@@ -3,7 +3,7 @@
 use crate::Result;
 use crate::case::Files;
 use faultlab::patterns::ALL;
-use faultlab_api::results;
+use faultlab_ops::api::results;
 use faultlab_ops::{self as ops, Control, Limits, Loaded, Source};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

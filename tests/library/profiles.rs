@@ -1,4 +1,4 @@
-//! Each profile of a real product says where its values come from, and behaves as `tests/profiles/compare.py` has seen the product behave.
+//! Each profile of a real product says where its values come from, and behaves as `tests/oracles/profiles/compare.py` has seen the product behave.
 
 use faultlab::patterns;
 use faultlab_check::Verdict;
@@ -84,7 +84,7 @@ fn hashicorps_election_waits_for_the_slower_survivor() {
     assert!(replaced_within(3_100) > 34, "{}", replaced_within(3_100));
 }
 
-/// `tests/profiles/compare.py` shows the same with the library.
+/// `tests/oracles/profiles/compare.py` shows the same with the library.
 #[test]
 fn hashicorps_heartbeats_do_not_wait_for_the_disk() {
     let stall = "fault = [{ at = '15s', for = '25s', stall = { role = 'leader' } }]";
@@ -102,7 +102,7 @@ fn hashicorps_heartbeats_do_not_wait_for_the_disk() {
     assert_eq!(new_leaders("registry", "etcd", stall), 1);
 }
 
-/// `tests/profiles/compare.py` shows the same with HashiCorp's library.
+/// `tests/oracles/profiles/compare.py` shows the same with HashiCorp's library.
 #[test]
 fn the_products_hold_no_election_during_a_snapshot() {
     let run = |profile: &str| {

@@ -24,7 +24,6 @@ pub mod graph;
 pub mod groups;
 pub mod jsonl;
 pub mod lines;
-pub use faultlab_check::outcomes;
 pub mod states;
 pub mod texts;
 pub mod timeline;

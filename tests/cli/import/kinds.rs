@@ -1,6 +1,6 @@
 //! What a file is, by what it holds.
 
-use faultlab_import::{recognised};
+use faultlab_import::recognised;
 
 #[test]
 fn a_file_is_known_by_what_it_holds() {

@@ -2,7 +2,7 @@
 
 use super::traces::{Written, described, requests, span, zipkin};
 use super::{assert_at, imported, mentions, table_of};
-use faultlab_import::{Importer};
+use faultlab_import::Importer;
 
 #[test]
 fn requests_with_one_name_are_told_apart_by_their_path_or_their_caller() {

@@ -1,7 +1,7 @@
 //! Traces that are generated: in all notations, or with many requests.
 
 use super::{assert_at, imported, mentions, services_of, table_of};
-use faultlab_import::{Importer};
+use faultlab_import::Importer;
 use std::fmt::Write as _;
 
 /// A span in microseconds. The identifier 0 is none.

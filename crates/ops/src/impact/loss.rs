@@ -5,9 +5,9 @@
 
 use super::objective;
 use crate::what_if::{Count, Normal, counts, percentile_99};
+use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
-use faultlab_report::outcomes::Outcomes;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;

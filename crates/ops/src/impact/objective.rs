@@ -3,9 +3,9 @@
 use super::loss::{chance, is_clearly_more, share};
 use crate::changes::get;
 use crate::what_if::{Count, counts};
+use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
-use faultlab_report::outcomes::Outcomes;
 use faultlab_scenario::{Bound, Limit};
 use toml::Table;
 

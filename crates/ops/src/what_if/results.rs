@@ -1,8 +1,8 @@
 //! What a run shows beside the requests of users: queues, batch jobs and optional calls.
 
 use super::{Count, PILES_UP};
+use faultlab_check::outcomes::Outcomes;
 use faultlab_report::graph::{Call, CallNumbers, Kind};
-use faultlab_report::outcomes::Outcomes;
 use faultlab_scenario::RunReport;
 
 /// What became of the requests and messages of a run.

@@ -12,7 +12,7 @@
 //! `run/` reads and derives, `view/` holds what is shown, `draw/` and `panel/` draw it, `app/` handles input, and `text/strings.js` has all
 //! texts. `graph/` is the view of a call graph, which has its own data, drawing and texts. `cluster/` plays the run, and other pages embed it.
 //! `text/gettext.js` translates the texts on the site's Chinese pages. A report has no catalogue, and stays English.
-//! The states of nodes are recorded by a second run beside the first. `tests/explorer/run` tests the page in node and in Chromium.
+//! The states of nodes are recorded by a second run beside the first. `cargo xtask explorer` tests the page in node and in Chromium.
 //!
 //! # The format of a block
 //!

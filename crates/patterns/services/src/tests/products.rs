@@ -75,7 +75,7 @@ fn grpc_retries_while_no_instance_has_a_connection() {
     assert_eq!(failed("retries = 4\nbackoff = '1s'"), 0);
 }
 
-/// With the library the first call succeeds 26 s after a partition of 15 s has begun: see `tests/profiles/compare.py`.
+/// With the library the first call succeeds 26 s after a partition of 15 s has begun: see `tests/oracles/profiles/compare.py`.
 /// On Linux, with nftables dropping only what the server sends, it is 27 s.
 #[test]
 fn grpc_calls_wait_for_one_retransmission_after_a_partition() {
