@@ -131,13 +131,13 @@ fn impact(arguments: &mut Arguments) -> Result<Value> {
     if let Some(old) = arguments.take::<String>("--against")? {
         let old = ops::load(ALL, Source::new(&old, arguments.text(&old)?), &Limits::default())?;
         let comparison = ops::impact::compare(&arguments.scenario()?, &old, &options, &mut Control::default())?;
-        let mut result = results::impact::comparison(&comparison, None);
+        let mut result = json!(results::impact::Comparison::of(&comparison, None));
         result["verdict"] = json!(comparison.verdict());
         return Ok(with_worst_losses(result));
     }
     let tolerated = arguments.take("--tolerate")?;
     let ranking = ops::impact(&arguments.scenario()?, &options, &mut Control::default())?;
-    let mut result = results::impact::json(&ranking, None);
+    let mut result = json!(results::impact::Ranking::of(&ranking, None));
     result["complete"] = json!(ranking.is_complete());
     result["untested"] = json!(ranking.untested());
     if let Some(share) = tolerated {
@@ -162,7 +162,7 @@ fn capacity(arguments: &mut Arguments) -> Result<Value> {
     options.lose = arguments.take("--lose")?;
     options.seeds = arguments.take("--seeds")?.unwrap_or(options.seeds);
     let capacity = ops::capacity(&arguments.scenario()?, &options, &mut Control::default())?;
-    let mut result = results::capacity::json(&capacity);
+    let mut result = json!(results::capacity::Capacity::of(&capacity));
     let tried = capacity.healthy.searches().iter().flat_map(|search| &search.trials).map(|trial| trial.value);
     result["without_faults"]["tried"] = json!(BTreeSet::from_iter(tried));
     result["without_faults"]["fails_again_at"] = json!(capacity.healthy.fails_again_at());
