@@ -42,9 +42,12 @@ pub(crate) const SUITES: &[Task] = &[
         .needs(&["npm"])
         .runs("xtask/scripts/lint"),
     // With `faultlab-features` the dependencies have the same features as in the next task.
-    task("doc", "rustdoc, on the library `faultlab`").background().runs(
-        "RUSTDOCFLAGS='-D warnings' cargo doc --quiet --locked --no-deps --lib --all-features \
-            --package faultlab --package faultlab-features",
+    task("doc", "rustdoc, on the library `faultlab`, whose items must be those in src/interface.txt").background().runs(
+        r#"RUSTDOCFLAGS='-D warnings' cargo doc --quiet --locked --no-deps --lib --all-features \
+            --package faultlab --package faultlab-features
+        items() { grep -oP '<li><a href="\K[^"]+(?=\.html")' "$CARGO_TARGET_DIR/doc/faultlab/all.html" | LC_ALL=C sort; }
+        [ "${INTERFACE:-}" != overwrite ] || items >src/interface.txt
+        items | diff src/interface.txt - || { echo "If that is meant, run this with INTERFACE=overwrite."; false; }"#,
     ),
     task("doc-crates", "rustdoc, on the crates behind it")
         .background()
