@@ -86,7 +86,7 @@ fn without_bounds_they_rise_until_a_crash_shows_the_bug() {
 #[test]
 fn mistakes_have_a_cause_and_a_cure() {
     let mistakes = [
-        ("check = 3", "`check` is a table"),
+        ("check = 3", "expected a table"),
         ("check.crashs = 1", "did you mean `crashes`"),
         ("check.timers = 'all'", "or \"any\""),
         ("check.timer = { elektion = 1 }", "the timers are: Election"),

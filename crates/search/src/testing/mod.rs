@@ -1,7 +1,7 @@
 //! Property tests in an ordinary `#[test]`: of a pattern, or of actors of one's own.
 //!
 //! ```
-//! use faultlab::patterns::echo::Echo;
+//! use faultlab::against::echo::Echo;
 //! use faultlab::testing::Test;
 //!
 //! // In a test: #[test] fn every_request_takes_effect_once() {

@@ -4,7 +4,7 @@
 //! with proptest already, or want a part of a plan to be drawn by rules of their own. Behind the feature `proptest`.
 //!
 //! ```
-//! use faultlab::patterns::echo::Echo;
+//! use faultlab::against::echo::Echo;
 //! use faultlab::testing::Test;
 //! use faultlab::testing::proptest::{faults, settings};
 //! use proptest::prelude::*;
