@@ -5,6 +5,8 @@
 
 #![allow(clippy::disallowed_types, reason = "a bench looks at the clock on the wall")]
 
+#[path = "../crates/history/src/tests/generate.rs"]
+mod generate;
 #[path = "../crates/history/src/tests/sample.rs"]
 mod sample;
 
@@ -23,9 +25,8 @@ use faultlab_check::models::register::Register;
 use faultlab_check::models::set::Set;
 use faultlab_check::transactions;
 use faultlab_check::transactions::Workload;
-use faultlab_check::transactions::generate;
-use faultlab_check::transactions::generate::{Engine, Settings};
 use faultlab_core::engine::trace::Outcome;
+use generate::{Engine, Settings};
 use sample::Sample;
 use std::path::PathBuf;
 use std::time::Instant;

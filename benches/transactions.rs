@@ -4,11 +4,13 @@
 //! time, 64 appends to a key; serializable (the whole history is the proof) and under snapshot isolation (with its write
 //! skews to be found). Process and real-time orders count. `text` reads the same history from Jepsen's notation first.
 
+#[path = "../crates/history/src/tests/generate.rs"]
+mod generate;
+
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use faultlab_check::Verdict;
-use faultlab_check::transactions::generate;
-use faultlab_check::transactions::generate::{Engine, Settings};
 use faultlab_check::transactions::{Level, Options, Workload, check, edn, judge};
+use generate::{Engine, Settings};
 use std::hint::black_box;
 
 const TRANSACTIONS: u32 = 100_000;

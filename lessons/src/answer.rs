@@ -23,11 +23,9 @@ pub const BEGUN: &str = "\u{1e}faultlab-begun:";
 pub enum Job {
     /// Many runs.
     Trial(Trial),
-    /// One run to look at.
     Showing(Showing),
 }
 
-/// What it replies.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Reply {
     /// To [`Job::Trial`].

@@ -14,7 +14,6 @@ use std::panic::{self, AssertUnwindSafe};
 /// The first case that went wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Miss {
-    /// The case.
     pub case: &'static str,
     /// What was given, what should have come of it, and what did.
     pub story: String,

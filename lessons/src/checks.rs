@@ -14,11 +14,9 @@ use faultlab_scenario::Class;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Failure<'a> {
-    /// The check.
     pub check: &'a Check,
     /// What broke; none if the run was stopped.
     pub broke: Option<Broke>,
-    /// What helps.
     pub advice: Option<Advice>,
 }
 

@@ -16,7 +16,6 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// The folder's name.
 pub(crate) const FOLDER: &str = "exercises";
 
 /// The files of the first release as they were before a reader changed them.

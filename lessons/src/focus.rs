@@ -36,7 +36,6 @@ fn mentions(text: &str, subject: &OrderedSet<u64>) -> bool {
     numbers(text).iter().any(|number| subject.contains(number))
 }
 
-/// The texts of a record.
 fn texts(what: &RecordKind) -> Vec<&str> {
     match what {
         RecordKind::Send { text, .. }

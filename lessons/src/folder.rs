@@ -59,9 +59,7 @@ struct Common {
 /// A lesson with what its files say.
 #[derive(Clone)]
 pub struct Folder {
-    /// The lesson.
     pub lesson: &'static Lesson,
-    /// Its `lesson.toml`.
     pub syllabus: Syllabus,
     common: Vec<Advice>,
     files: Files,
@@ -83,7 +81,6 @@ impl Folder {
         Ok(Self { lesson, syllabus, common: common.advice, files: files.clone() })
     }
 
-    /// The lesson's name.
     pub fn name(&self) -> &'static str {
         self.lesson.name()
     }
@@ -101,7 +98,6 @@ impl Folder {
         self.lesson.part.map(AnyPart::mistakes).unwrap_or_default()
     }
 
-    /// The names of its scenarios.
     pub fn scenarios(&self) -> Vec<&str> {
         self.syllabus.scenario.keys().map(String::as_str).collect()
     }

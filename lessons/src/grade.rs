@@ -10,7 +10,6 @@ use serde::Serialize;
 /// Where hidden seeds begin: far from those of `check`.
 const HIDDEN: u64 = 1_000_000;
 
-/// The grade of a lesson.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Grade {

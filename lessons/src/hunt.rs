@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 /// A version with a mistake that a property must find.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Culprit {
-    /// The version's name.
     pub name: String,
     /// What it does wrong.
     pub about: String,

@@ -40,7 +40,6 @@ pub struct Scene {
     pub name: String,
     /// Its TOML. `pattern` and `version` go without saying.
     pub text: String,
-    /// The name of the version.
     pub version: String,
 }
 
@@ -77,13 +76,11 @@ impl Scene {
 /// Some cases, or a scenario under many seeds: does anything break?
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Trial {
-    /// What is run.
     pub scene: Scene,
     /// The cases to try, by name. If there are some, nothing else is run.
     pub cases: Vec<String>,
     /// `written`, or how much is drawn from the seed beside what the file says.
     pub class: Class,
-    /// The seeds.
     pub seeds: Range<u64>,
     /// Whether every order of events is tried, in place of seeds.
     pub every_order: bool,
@@ -102,7 +99,6 @@ pub struct Finding {
     pub verdict: Verdict,
     /// How many cases were tried, seeds were run, or states were visited.
     pub ran: u64,
-    /// What broke, if something did.
     pub broke: Option<Broke>,
 }
 
@@ -125,10 +121,8 @@ impl Finding {
     }
 }
 
-/// Something that broke.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Broke {
-    /// Under which seed.
     pub seed: u64,
     /// The case, the property or the bound.
     pub what: String,
@@ -231,10 +225,8 @@ fn story(report: &RunReport) -> (String, String) {
     })
 }
 
-/// One run, to look at.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Showing {
-    /// What is run.
     pub scene: Scene,
     /// A seed in place of the scenario's own.
     pub seed: Option<u64>,
@@ -245,15 +237,11 @@ pub struct Showing {
 /// What one run came to.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Shown {
-    /// Whether it passed.
     pub verdict: Verdict,
-    /// The summary.
     pub text: String,
     /// The run's counts by name, and what each broke first.
     pub numbers: BTreeMap<String, u64>,
-    /// What broke first.
     pub broke: Option<String>,
-    /// The digest of the run.
     pub digest: String,
 }
 

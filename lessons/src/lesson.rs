@@ -20,7 +20,6 @@ const NUMBERED: &[&str] = &[
     "15-saga",
 ];
 
-/// A lesson.
 #[derive(Clone, Copy)]
 pub struct Lesson {
     name: &'static str,

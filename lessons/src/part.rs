@@ -22,7 +22,6 @@ pub struct Version(u8);
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Mistake {
-    /// The name of its version.
     pub name: &'static str,
     /// What it does wrong, without a subject: *never refills the bucket*.
     pub about: &'static str,

@@ -24,7 +24,6 @@ const PENS: [(&str, &str); 4] = [("#c2410c", "7 4"), ("#1d4ed8", "none"), ("#475
 pub struct Picture {
     /// What is counted, with the unit.
     pub title: String,
-    /// The scenario.
     pub scenario: String,
     /// Over how long each point adds up.
     pub every: Span,
@@ -42,7 +41,6 @@ pub struct Curve {
     /// Whose version runs.
     #[serde(default = "crate::syllabus::reference")]
     pub version: String,
-    /// The counter.
     pub count: String,
 }
 

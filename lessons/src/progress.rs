@@ -75,7 +75,6 @@ pub(crate) fn fingerprint(text: &str) -> u64 {
 #[derive(Clone, Debug, Default)]
 pub struct Progress {
     file: PathBuf,
-    /// The lesson begun last.
     pub current: Option<String>,
     /// The language used last.
     pub language: Option<String>,
@@ -131,7 +130,6 @@ impl Progress {
         self.save()
     }
 
-    /// Writes the file.
     pub(crate) fn save(&self) -> Result<(), String> {
         crate::exercises::write(&self.file, &self.text())
     }

@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Syllabus {
-    /// What it is called.
     pub title: String,
     /// What it is about, in one line.
     pub summary: String,
@@ -50,12 +49,10 @@ pub struct Syllabus {
     pub every_scenario: toml::Table,
     /// The scenarios, by name. `pattern` and `config.version` go without saying.
     pub scenario: toml::Table,
-    /// The quiz.
     #[serde(default)]
     pub question: Vec<Question>,
     /// A setting to vary.
     pub experiment: Option<Experiment>,
-    /// A chart for the text.
     pub picture: Option<crate::picture::Picture>,
     /// Advice that belongs to no single mistake of `mistakes.rs`. The first that fits counts.
     #[serde(default)]
@@ -84,7 +81,6 @@ pub struct Plan {
 pub enum Topic {
     /// Loss, duplicates and crashes.
     Basics,
-    /// Calls between services.
     Calls,
     /// Who is there, and who is well.
     Discovery,
@@ -100,7 +96,6 @@ pub enum Topic {
     Project,
 }
 
-/// What a check is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
@@ -113,7 +108,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All of them.
     pub const ALL: [Self; 3] = [Self::Safety, Self::Liveness, Self::Cost];
 }
 
@@ -121,16 +115,13 @@ impl Kind {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Check {
-    /// Its name.
     pub name: String,
-    /// What it is about.
     pub kind: Kind,
     /// What it asks, as a claim.
     pub asks: String,
     /// The cases that it tries, by name. A check has cases or a scenario.
     #[serde(default)]
     pub cases: Vec<String>,
-    /// The scenario that it runs.
     #[serde(default)]
     pub scenario: String,
     /// `written`, or how much more than the file says is drawn from the seed: `calm`, `faults`, `swarm`, `storm`, `zombies`.
@@ -166,13 +157,11 @@ fn written() -> Class {
     Class::Written
 }
 
-/// What helps with one mistake.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Advice {
     /// Its name: that of the case, the property or the bound that broke, unless `broke` lists them.
     pub name: String,
-    /// What broke.
     #[serde(default)]
     pub broke: Vec<String>,
     /// In which checks it must have broken; any if none is named.
@@ -201,12 +190,10 @@ impl Advice {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// What is asked.
     pub asks: String,
     /// Answers to choose from. One of them is right.
     #[serde(default)]
     pub choices: Vec<String>,
-    /// The scenario that is run.
     pub scenario: String,
     /// Whose version runs.
     #[serde(default = "reference")]
@@ -216,7 +203,6 @@ pub struct Question {
     /// How far off a number may be, in percent.
     #[serde(default)]
     pub within: u64,
-    /// Why it is so.
     pub why: String,
 }
 
@@ -240,27 +226,22 @@ impl Question {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Experiment {
-    /// What is looked at.
     pub title: String,
     /// The formula, in words and signs.
     pub formula: String,
-    /// The scenario.
     pub scenario: String,
     /// Whose version runs.
     #[serde(default = "reference")]
     pub version: String,
     /// What is turned: a setting of the scenario, such as `network.loss`.
     pub vary: String,
-    /// To these values.
     pub values: Vec<toml::Value>,
-    /// What is counted.
     pub count: String,
     /// Per what: another count, or `run`.
     pub per: String,
     /// What the formula gives for each value, if there is one.
     #[serde(default)]
     pub expected: Vec<f64>,
-    /// Under how many seeds.
     pub seeds: u64,
     /// What can be answered only by looking.
     pub asks: Vec<String>,

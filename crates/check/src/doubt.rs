@@ -14,7 +14,6 @@ use super::Property;
 
 /// A reason why a run proves less than a pass would claim, which concerns no single property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Doubt {
     /// The simulation may have hidden a finding. Such a seed has no verdict.
     Unfaithful,
@@ -25,7 +24,6 @@ pub enum Doubt {
 }
 
 impl Doubt {
-    /// All kinds.
     pub const ALL: [Self; 3] = [Self::Unfaithful, Self::FaultsUntested, Self::WorkloadUntested];
 
     /// The property that this doubt leaves unknown. A file accepts the doubt by naming that in `ignores`.

@@ -17,11 +17,8 @@ pub type Ruling<T = ()> = Result<T, (&'static Property, String)>;
 
 /// A message that a copy has sent.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Packet<P> {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
     pub message: P,
 }

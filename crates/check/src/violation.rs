@@ -13,7 +13,6 @@ use faultlab_core::sim::World;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The world around a violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Scene {
     pub nodes: Vec<NodeScene>,
@@ -21,7 +20,6 @@ pub struct Scene {
     pub open: Vec<OpenOperation>,
 }
 
-/// A node around a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NodeScene {
     pub name: String,
@@ -48,12 +46,9 @@ pub struct Change {
     pub after: Option<String>,
 }
 
-/// An operation under way.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct OpenOperation {
-    /// Its number.
     pub op: u64,
-    /// The client that was asked.
     pub client: String,
 }
 

@@ -19,9 +19,12 @@ pub mod workloads;
 
 pub use verdict::Verdict;
 
-// Other crates' tests and the benches share `sample`, so it names this crate as they do.
+// Other crates' tests and the benches share `generate` and `sample`, which name this crate as they do.
 #[cfg(test)]
 extern crate self as faultlab_history;
+#[cfg(test)]
+#[path = "tests/generate.rs"]
+mod generate;
 #[cfg(test)]
 #[path = "tests/sample.rs"]
 mod sample;

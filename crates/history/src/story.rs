@@ -34,14 +34,12 @@ pub struct Card {
     pub name: String,
     /// Whose it is, where it stands, and how it ended.
     pub about: String,
-    /// What it did.
     pub text: String,
 }
 
 /// A few operations of a history, and what is remarkable about them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Story {
-    /// What it shows.
     pub title: String,
     /// The conflict, in a sentence.
     pub conflict: String,

@@ -47,7 +47,6 @@ impl Links {
         }
     }
 
-    /// The graph of all edges.
     pub(super) fn graph(&self) -> Result<Graph, Refusal> {
         if self.0.is_empty() {
             let help = "ask for a longer time when you export it; Jaeger needs a job that computes dependencies";

@@ -66,7 +66,6 @@ pub(super) struct Service {
     pub(super) origin: Option<String>,
     /// Whether traces have spans of its own.
     pub(super) has_spans: bool,
-    /// Whether it keeps data.
     pub(super) is_stateful: bool,
     /// How the rules of a mesh have it called, whoever calls it.
     pub(super) called: Policy,
@@ -100,7 +99,6 @@ pub(super) struct Endpoint {
     pub(super) work: Work,
 }
 
-/// What a request costs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Work {
     pub(super) time: Option<Takes>,
@@ -118,7 +116,6 @@ pub(super) fn note_of_lost_calls(errors: u64) -> String {
     )
 }
 
-/// How long something takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Takes {
     Always(Span),
@@ -151,7 +148,6 @@ impl Target {
     }
 }
 
-/// Calls of one kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Call {
     pub(super) to: Target,
@@ -233,7 +229,6 @@ impl Service {
         std::iter::once(&mut self.work).chain(self.endpoints.iter_mut().map(|endpoint| &mut endpoint.work))
     }
 
-    /// All calls that it makes.
     pub(super) fn calls(&self) -> impl Iterator<Item = &Call> {
         self.works().flat_map(|work| work.stages.iter().flatten())
     }

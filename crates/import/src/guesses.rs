@@ -13,9 +13,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 
 /// Something that a scenario needs and no file said.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Guess {
-    /// What the scenario assumes.
     pub assumed: String,
     /// Another plausible value.
     pub otherwise: &'static str,
@@ -36,7 +34,6 @@ pub(super) fn trial(graph: &Graph, sizes: &Sizes) -> String {
 /// Changes a scenario to another plausible value.
 type Change = fn(&mut Graph, &mut Sizes);
 
-/// The guesses of a scenario.
 pub(super) fn guesses(graph: &Graph, sizes: &Sizes) -> Vec<Guess> {
     let guess = |(_, assumed, otherwise, change): Assumption| {
         let mut graph = graph.clone();
@@ -47,7 +44,6 @@ pub(super) fn guesses(graph: &Graph, sizes: &Sizes) -> Vec<Guess> {
     assumptions(graph, sizes).into_iter().map(guess).collect()
 }
 
-/// What is assumed, in words.
 pub(super) fn assumed(graph: &Graph, sizes: &Sizes) -> Vec<String> {
     assumptions(graph, sizes).into_iter().map(|(_, assumed, ..)| assumed).collect()
 }

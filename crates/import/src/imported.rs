@@ -17,7 +17,6 @@ const MOST_TRIED: f64 = 60_000.0;
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Imported {
-    /// The text of the scenario.
     pub scenario: String,
     sources: String,
     graph: Graph,
@@ -26,7 +25,6 @@ pub struct Imported {
 
 /// What the clients of the real system saw.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Recorded {
     /// How many requests these numbers are from, if that is known.
     pub requests: Option<u64>,
@@ -34,7 +32,6 @@ pub struct Recorded {
     pub rate: Option<f64>,
     /// The share of requests that failed, from 0 to 1.
     pub errors: f64,
-    /// The median latency.
     pub p50: Option<Span>,
     /// The 99th percentile of the latency.
     pub p99: Option<Span>,
@@ -98,7 +95,6 @@ impl Imported {
         (requests <= MOST_TRIED).then(|| guesses::trial(&self.graph, &self.sizes))
     }
 
-    /// What was guessed, in words.
     pub fn assumed(&self) -> Vec<String> {
         guesses::assumed(&self.graph, &self.sizes)
     }

@@ -12,7 +12,6 @@ use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 use std::rc::Rc;
 
-/// The graph of a topology.
 pub(super) fn graph(root: &Node) -> Result<Graph, Refusal> {
     let services = root.get("services").map(|services| services.items()).unwrap_or_default();
     let defaults = root.get("defaults").or_else(|| root.get("default"));

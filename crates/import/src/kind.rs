@@ -12,17 +12,14 @@ pub enum Kind {
     Otlp,
     /// Traces of Jaeger's page or its API.
     Jaeger,
-    /// Zipkin's lists of spans.
     Zipkin,
     /// Who called whom how often, from Jaeger or Zipkin.
     Dependencies,
     /// A topology of Istio's load generator.
     Isotope,
-    /// A compose file of Docker.
     Compose,
     /// Manifests of Kubernetes, with Istio's rules among them.
     Kubernetes,
-    /// The static configuration of Envoy.
     Envoy,
     /// The configuration of a service of go-zero.
     GoZero,
@@ -30,9 +27,7 @@ pub enum Kind {
     Prometheus,
     /// The `application.yml` or `application.properties` of a Spring service.
     Spring,
-    /// The configuration of nginx.
     Nginx,
-    /// The configuration of HAProxy.
     Haproxy,
 }
 

@@ -34,7 +34,6 @@ pub(super) fn duration(text: &str) -> Option<Span> {
     Some(Span::from_nanos(sum))
 }
 
-/// The first of many names.
 pub(super) fn list(names: &[impl AsRef<str>]) -> String {
     const SHOWN: usize = 12;
     let shown: Vec<&str> = names.iter().take(SHOWN).map(AsRef::as_ref).collect();

@@ -31,7 +31,6 @@ pub(super) struct Shutdown {
     pub(super) grace: Option<Span>,
 }
 
-/// How instances are probed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Probe {
     pub(super) profile: Option<&'static str>,
@@ -42,7 +41,6 @@ pub(super) struct Probe {
     pub(super) restarts: bool,
 }
 
-/// An autoscaler.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Scale {
     pub(super) profile: Option<&'static str>,

@@ -29,7 +29,6 @@ pub(super) struct Policy {
     pub(super) hides_retries: bool,
 }
 
-/// The waits between attempts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Backoff {
     pub(super) first: Span,
@@ -53,7 +52,6 @@ pub(super) struct Pool {
     pub(super) idle_timeout: Option<Span>,
 }
 
-/// A rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Limit {
     pub(super) rate: Rate,

@@ -3,14 +3,11 @@
 /// Something in a file that cannot be read, with its place and its cure.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file}{}: {message}", place(*line))]
-#[non_exhaustive]
 pub struct Refusal {
     pub file: String,
     /// The line, from 1; 0 if it concerns the whole.
     pub line: usize,
-    /// What is wrong.
     pub message: String,
-    /// What to do.
     pub help: String,
 }
 

@@ -49,7 +49,6 @@ pub(super) struct Sizes {
     pub(super) slowest_service: usize,
     /// How many requests clients make in 1,000 seconds.
     pub(super) pace: u64,
-    /// How long a run lasts.
     pub(super) duration: Span,
     /// Whether so many requests fail without any fault that the run would not pass.
     pub(super) fails: bool,

@@ -46,7 +46,6 @@ pub use capacity::capacity;
 pub use check::check;
 pub use control::{Control, Limits, Progress};
 pub use error::{Error, Result};
-#[doc(inline)]
 pub use faultlab_core::engine::cancel::Cancellation;
 pub use impact::impact;
 #[cfg(feature = "import")]

@@ -147,7 +147,6 @@ pub(super) fn instance_names(name: &str, instances: u32) -> impl Iterator<Item =
     numbers.map(move |number| if instances == 1 { name.to_owned() } else { format!("{name}-{number}") })
 }
 
-/// Collects mistakes within `[config]`.
 #[derive(Default)]
 struct Mistakes(Vec<SettingProblem>);
 

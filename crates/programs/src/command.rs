@@ -104,7 +104,6 @@ impl Command {
         false
     }
 
-    /// What is wrong with it.
     pub(super) fn mistake(&self) -> Option<&'static str> {
         match self {
             // A document within a script has rules of its own, which are left to the shell.

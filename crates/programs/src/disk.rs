@@ -9,7 +9,6 @@ use std::sync::Arc;
 pub(super) struct Disk {
     /// A `wipe` takes the folder away.
     pub(super) has_folder: bool,
-    /// Whether a job has succeeded.
     pub(super) is_done: bool,
 }
 

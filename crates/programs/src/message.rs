@@ -30,7 +30,6 @@ const OTHER: &str = "other";
 /// The kind of messages that have no `type`. Between servers the protocol allows any body.
 const UNTYPED: &str = "untyped";
 
-/// The codes of errors.
 pub(super) mod code {
     pub(in super::super) const NOT_SUPPORTED: i64 = 10;
     pub(in super::super) const UNAVAILABLE: i64 = 11;
@@ -61,14 +60,12 @@ pub(super) struct Msg {
 pub(super) enum Timer {
     /// The earliest moment that a program waits for.
     Wake,
-    /// An answer is overdue.
     Timeout,
     LastReads,
     /// A connection must repeat or acknowledge a segment.
     Transport,
     /// A node asks again whether those are ready that it waits for.
     Probe,
-    /// A program is to start.
     Launch,
     /// It has not ended in time after `SIGTERM`.
     Grace,

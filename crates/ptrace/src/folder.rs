@@ -63,7 +63,6 @@ pub enum FileSystem {
 }
 
 /// What a power failure does to the changes that are not durable.
-#[non_exhaustive]
 pub struct PowerFailure<'a> {
     /// The rules that it keeps.
     pub file_system: FileSystem,
@@ -74,7 +73,6 @@ pub struct PowerFailure<'a> {
 }
 
 impl<'a> PowerFailure<'a> {
-    /// One with these fields.
     pub fn new(file_system: FileSystem, survivors: &'a dyn Fn(usize) -> Vec<bool>, tears: bool) -> Self {
         Self { file_system, survivors, tears }
     }

@@ -26,14 +26,12 @@ const INHERITED: [&str; 4] = ["PATH", "HOME", "LANG", "SystemRoot"];
 
 static IS_HOST: AtomicBool = AtomicBool::new(false);
 
-/// What to start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Launch {
     /// The executable, as an absolute path or a name in `PATH`, and its arguments.
     pub command: Vec<String>,
     /// Environment variables besides `PATH`, `HOME`, `LANG` and `TZ=UTC`.
     pub env: Vec<(String, String)>,
-    /// What it may use.
     pub limits: Limits,
 }
 

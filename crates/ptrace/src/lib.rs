@@ -62,7 +62,6 @@ pub struct Clocks {
 /// What a program did in a step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Step {
     /// The lines of its standard output.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -94,7 +93,6 @@ pub struct Step {
     /// What its machine did besides, each as a sentence without its subject. The host adds these.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
-    /// Why it cannot continue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<Trouble>,
 }
@@ -105,7 +103,6 @@ impl From<Trouble> for Step {
     }
 }
 
-/// What a program may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// Real time for one step.

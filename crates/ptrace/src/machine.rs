@@ -8,9 +8,7 @@ use std::sync::Arc;
 
 /// The machine on which a program runs in simulated time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Machine {
-    /// Its host name.
     pub name: String,
     pub address: Ipv4Addr,
     /// All machines that it can reach.
@@ -59,9 +57,7 @@ impl Default for Machine {
 /// What reaches a program besides its standard input.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Event {
-    /// A packet has arrived.
     Packet(Packet),
     /// The sync with this number has ended.
     Synced(u64),
@@ -77,18 +73,15 @@ pub enum Event {
     Kill,
     /// No thread runs from now on. The kernel still accepts connections and takes their bytes.
     Suspend,
-    /// The threads go on.
     Resume,
 }
 
 /// What one socket tells another. The host must deliver the packets of a connection once and in order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Packet {
     /// The socket that sent it.
     pub from: SocketAddrV4,
     pub to: SocketAddrV4,
-    /// What it says.
     pub content: Content,
 }
 
@@ -99,10 +92,8 @@ impl Packet {
     }
 }
 
-/// What a packet says.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Content {
     /// A connection is to be opened.
     Open,
@@ -140,7 +131,6 @@ fn decode<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc<[u8]>, D::Er
 /// What a program asks of its disk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum DiskRequest {
     /// It has changed a file in this way: `rename new to state`. The first word is the system call.
     Change(String),

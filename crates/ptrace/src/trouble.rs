@@ -31,7 +31,6 @@ impl Notice {
 /// Why a program cannot continue. It is displayed as a sentence without its subject.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Trouble {
     /// The system cannot run it, for this reason.
     NotRun(String),
@@ -41,11 +40,9 @@ pub enum Trouble {
     Ended(String),
     /// A step took too much real time.
     Slow,
-    /// A line was too long.
     LongLine,
     /// A step had too much output.
     Flood,
-    /// The log grew too large.
     LongLog,
     /// It has too many threads or child processes.
     Forks,

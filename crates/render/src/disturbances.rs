@@ -10,7 +10,6 @@ use faultlab_history::history::{Datum, Incident, Moment};
 pub(crate) struct Disturbance {
     /// What, in a few words.
     pub(crate) text: String,
-    /// Since when.
     pub(crate) from: Moment,
     /// Until when; the same for a moment, and `None` if nothing ended it.
     pub(crate) to: Option<Moment>,

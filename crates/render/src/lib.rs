@@ -18,6 +18,9 @@ pub mod export;
 #[cfg(test)]
 #[path = "../../report/src/tests/fixture.rs"]
 mod fixture;
+#[cfg(all(test, feature = "charts"))]
+#[path = "../../history/src/tests/generate.rs"]
+mod generate;
 mod graph;
 pub mod history_page;
 mod html;

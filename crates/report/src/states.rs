@@ -19,7 +19,6 @@ use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
 use watcher::Watcher;
 
-/// What a line is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Slot {
     /// A line of the node's state.

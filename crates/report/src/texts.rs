@@ -4,7 +4,6 @@
 //! in one piece of memory. Its hash is of fixed definition and its numbers depend on the order of asking alone, so what is
 //! written from it is the same everywhere.
 
-/// A table of texts.
 #[derive(Clone, Debug, Default)]
 pub struct Texts {
     /// All texts, one after the other.
@@ -30,24 +29,20 @@ impl Texts {
         self.slots[place].1 - 1
     }
 
-    /// The text with this number.
     pub fn get(&self, number: u32) -> &str {
         let number = number as usize;
         let begin = number.checked_sub(1).map_or(0, |before| self.ends[before]);
         &self.blob[begin..self.ends[number]]
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
         self.ends.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.ends.is_empty()
     }
 
-    /// All texts in order.
     pub fn iter(&self) -> impl Iterator<Item = &str> {
         (0..self.ends.len() as u32).map(|number| self.get(number))
     }

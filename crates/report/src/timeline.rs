@@ -38,7 +38,6 @@ pub struct Timeline<'t> {
     pub messages: Vec<MessageCount>,
 }
 
-/// A stretch of time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Interval {
     /// Its beginning.
@@ -58,7 +57,6 @@ impl Interval {
 /// What one node was and went through.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeLine<'t> {
-    /// The node's name.
     pub name: &'t str,
     pub client: bool,
     /// The roles that it had while it was up, without overlap, in order of time.
@@ -68,14 +66,12 @@ pub struct NodeLine<'t> {
     pub paused: Vec<Interval>,
     /// What was wrong with its machine, and when, by the end.
     pub impaired: Vec<ImpairedSpan>,
-    /// When its clock was set.
     pub clock_steps: Vec<Time>,
 }
 
 /// A stretch of time in which something was wrong with a node's machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ImpairedSpan {
-    /// What was wrong.
     pub by: Impairment,
     pub during: Interval,
 }
@@ -88,12 +84,10 @@ pub struct RoleSpan {
     pub during: Interval,
 }
 
-/// A node took another role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleChange {
     pub node: NodeId,
     pub time: Time,
-    /// The new role.
     pub role: &'static str,
 }
 
@@ -125,19 +119,15 @@ pub struct ViolationMark<'t> {
     pub node: Option<NodeId>,
     /// The property; `panic` for a panic.
     pub property: &'t str,
-    /// What was seen.
     pub text: &'t str,
 }
 
 /// What a client was asked, and how it ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operation<'t> {
-    /// Its number.
     pub op: u64,
     pub client: NodeId,
-    /// What was asked.
     pub text: &'t str,
-    /// When it was asked.
     pub invoked: Time,
     /// When and how it ended; `None` if the trace does not tell.
     pub ended: Option<(Time, Outcome)>,

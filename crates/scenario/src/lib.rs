@@ -32,7 +32,6 @@ mod validate;
 
 pub use catalogue::DearRuns;
 pub use catalogue::{AnyPattern, AnyScenario, Catalogue, Group};
-#[doc(inline)]
 pub use faultlab_report::drawing;
 pub use faultlab_report::words;
 pub use faults::info::{

@@ -4,11 +4,9 @@ use super::{Field, Function, Mismatch, Shape, Stopped};
 use crate::language::Language;
 use serde_json::Value;
 
-/// The text of an answer.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Source {
-    /// Its language.
     pub language: Language,
     /// Its file, as findings name it.
     pub path: String,
@@ -57,7 +55,6 @@ fn has_word(line: &str, word: &str) -> bool {
 }
 
 impl Source {
-    /// An answer.
     pub fn new(language: Language, path: impl Into<String>, text: impl Into<String>) -> Self {
         Self { language, path: path.into(), text: text.into() }
     }
@@ -154,7 +151,6 @@ impl Source {
         self.defect(Defect::STATE, self.function_line(function.name), &cause)
     }
 
-    /// Reads a host's reply.
     pub(super) fn parse(&self, function: &Function, reply: &str) -> Result<Value, Defect> {
         let name = || self.language.function(function.name);
         let reply: Value = serde_json::from_str(reply).map_err(|_| {

@@ -8,7 +8,6 @@ use serde_json::Value;
 pub struct Interface {
     /// The comment of the trait.
     pub doc: &'static str,
-    /// Its constants and type aliases.
     pub definitions: &'static [Definition],
     /// What the reader writes.
     pub functions: &'static [Function],
@@ -20,7 +19,6 @@ pub struct Interface {
 pub struct Definition {
     /// Its name, type and comment.
     pub field: Field,
-    /// The value of a constant.
     pub value: Option<fn() -> Value>,
 }
 
@@ -32,7 +30,6 @@ pub struct Function {
     pub name: &'static str,
     /// Its comment.
     pub doc: &'static str,
-    /// What it gets.
     pub arguments: &'static [Field],
     /// What it returns.
     pub result: Shape,
@@ -46,7 +43,6 @@ pub struct Field {
     pub name: &'static str,
     /// Its comment.
     pub doc: &'static str,
-    /// Its type.
     pub shape: Shape,
 }
 
@@ -54,23 +50,18 @@ pub struct Field {
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Struct {
-    /// Its name.
     pub name: &'static str,
     /// Its comment.
     pub doc: &'static str,
-    /// Its fields.
     pub fields: &'static [Field],
 }
 
-/// An enum.
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Enum {
-    /// Its name.
     pub name: &'static str,
     /// Its comment.
     pub doc: &'static str,
-    /// Its variants.
     pub variants: &'static [Struct],
 }
 
@@ -80,7 +71,6 @@ pub struct Enum {
 pub enum Shape {
     /// No result.
     Nothing,
-    /// True or false.
     Bool,
     /// A whole number of 32 bits, such as an index.
     Int,
@@ -88,13 +78,11 @@ pub enum Shape {
     Long,
     /// A time or a length of time in whole milliseconds.
     Millis,
-    /// A string.
     Text,
     /// A value, or null.
     Optional(&'static Shape),
     /// A list, with its length if that is fixed.
     List(&'static Shape, Option<usize>),
-    /// An object.
     Struct(&'static Struct),
     /// The name of the variant. If a variant has data, an object with this name as its `kind`.
     Enum(&'static Enum),

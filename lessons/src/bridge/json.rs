@@ -39,9 +39,7 @@ pub(crate) fn rounded(time: LocalTime) -> LocalTime {
 pub struct Mismatch {
     /// The field in which it is; empty if it is the whole value.
     pub field: String,
-    /// What is there.
     pub found: Value,
-    /// What should be there.
     pub expected: Shape,
 }
 
@@ -57,7 +55,6 @@ pub trait ToJson {
     /// What it is in other languages.
     const SHAPE: Shape;
 
-    /// The value.
     fn to_json(&self) -> Value;
 
     /// Takes the value into a digest. Values with equal digests have equal JSON, which takes far longer to write.
@@ -299,7 +296,6 @@ impl<T: FromJson> ToJson for &mut T {
     }
 }
 
-/// An argument of any type.
 pub(crate) trait Argument {
     fn write(&self) -> Value;
     fn add_to(&self, digest: &mut Digest);

@@ -65,7 +65,6 @@ pub enum Stopped {
     Died(String),
 }
 
-/// An answer with its program.
 struct Answer {
     interface: &'static Interface,
     source: Source,

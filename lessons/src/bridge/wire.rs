@@ -81,7 +81,6 @@ pub(super) fn request(language: Language, function: &Function, arguments: Vec<Va
     format!(r#"{{"function":"{name}","arguments":{arguments},"changes":{changes}}}"#)
 }
 
-/// A call, for people.
 pub(super) fn call_text(language: Language, function: &Function, given: &[Value]) -> String {
     let argument = |(field, value): (&Field, &Value)| {
         // Python's fields have the same names, and only its host needs to be told their classes.

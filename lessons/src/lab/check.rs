@@ -95,7 +95,6 @@ impl Lab<'_> {
         }
     }
 
-    /// Tells what broke.
     fn tell(&self, chosen: &Chosen, failure: &Failure<'_>, page: &Path) {
         let Some(broke) = &failure.broke else {
             return self.say(self.tr("The run was stopped, and nothing is known of it.") + "\n");

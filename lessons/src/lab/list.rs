@@ -63,7 +63,6 @@ impl Lab<'_> {
         Ok(lessons.find(|lesson| !self.progress.of(lesson.name()).passed))
     }
 
-    /// Says what to do next.
     pub(super) fn say_next(&self) -> Result<()> {
         match self.next()? {
             Some(next) => {

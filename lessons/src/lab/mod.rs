@@ -110,7 +110,6 @@ enum Command {
     Grade(grade::Arguments),
 }
 
-/// How a command ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Exit {
     Passed = 0,
@@ -210,7 +209,6 @@ impl<'a> Lab<'a> {
         }
     }
 
-    /// Prints a line.
     fn say(&self, text: impl AsRef<str>) {
         self.console.say(text);
     }

@@ -69,7 +69,6 @@ fn watch(watched: &Weak<Watched>) {
 }
 
 impl Process {
-    /// Starts a command.
     pub(super) fn start(mut command: Command) -> io::Result<Self> {
         let running = Some(Running::start(&mut command)?);
         Ok(Self { command, running })

@@ -8,7 +8,6 @@ use std::sync::Mutex;
 /// How texts name the lab's command.
 const COMMAND: &str = "faultlab lab";
 
-/// Where the lab's output goes.
 pub struct Console {
     /// How the reader calls the lab.
     pub(super) command: &'static str,

@@ -53,7 +53,6 @@ impl Worker<'_> {
         !self.connections.is_empty()
     }
 
-    /// Many runs.
     pub(super) fn trial(&mut self, trial: Trial) -> Result<Finding> {
         let finding = self.silent_trial(trial);
         self.note_printed();
@@ -69,7 +68,6 @@ impl Worker<'_> {
         }
     }
 
-    /// One run.
     pub(super) fn show(&mut self, showing: Showing) -> Result<Shown> {
         let reply = self.ask(&Job::Showing(showing));
         self.note_printed();

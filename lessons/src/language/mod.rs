@@ -41,7 +41,6 @@ pub enum Language {
 pub struct Stub {
     /// What the language needs first.
     pub head: String,
-    /// The constants and types.
     pub types: String,
     /// The empty functions.
     pub functions: String,
@@ -50,7 +49,6 @@ pub struct Stub {
 }
 
 impl Stub {
-    /// The whole file.
     pub fn text(&self) -> String {
         self.with(&self.functions)
     }
@@ -76,7 +74,6 @@ impl Deref for Exercise<'_> {
 }
 
 impl Language {
-    /// All of them.
     pub const ALL: [Self; 5] = [Self::Go, Self::Java, Self::Python, Self::JavaScript, Self::Rust];
 
     /// Its name in `--language`.
@@ -90,7 +87,6 @@ impl Language {
         }
     }
 
-    /// The language of this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|language| language.name() == name)
     }
@@ -110,7 +106,6 @@ impl Language {
         self.translated_stub(lesson, &Dictionary::default())
     }
 
-    /// The same with translated comments.
     pub(crate) fn translated_stub(self, lesson: &Lesson, dictionary: &Dictionary) -> Option<Stub> {
         let interface = &Exercise { interface: lesson.part?.interface(), dictionary };
         let intro = dictionary.fill(

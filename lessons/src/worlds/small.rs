@@ -23,7 +23,6 @@ pub(crate) trait Small<Load: Settings = NoSettings>: Sync + Send + 'static {
     const ROLES: &'static [&'static str] = &[];
     /// Those of them at which drawn faults aim.
     const AIMS: &'static [&'static str] = Self::ROLES;
-    /// What its nodes count.
     const COUNTERS: &'static [Counter] = &[];
     /// Whether it has timers that [are work](Protocol::is_work).
     const WORKS: bool = false;

@@ -144,7 +144,6 @@ pub(super) struct Transition {
     pub(super) sends: Vec<Packet>,
     /// How many of the messages it sent before its last crash.
     pub(super) sent_before_crash: usize,
-    /// The set of their receivers.
     pub(super) receivers: u32,
     pub(super) marks: Vec<Mark>,
     pub(super) crashes: u8,

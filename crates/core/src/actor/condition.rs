@@ -6,7 +6,6 @@ const SECOND: Span = Span::from_secs(1);
 
 /// The condition of a node's machine: see [`Actor::on_condition`](super::Actor::on_condition).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Condition {
     /// The share of requests that its program must fail.
     pub errors: Share,

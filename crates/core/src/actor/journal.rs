@@ -19,7 +19,6 @@ impl<T> Default for Journal<T> {
 }
 
 impl<T> Journal<T> {
-    /// Adds an entry.
     pub fn push(&mut self, entry: T) {
         self.entries.push(entry);
     }

@@ -73,7 +73,6 @@ pub enum FaultNews {
 
 /// Something that a program does, and a fault waits for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Cue {
     /// It logs a line with this text.
     Log(String),

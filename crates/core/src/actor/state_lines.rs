@@ -15,7 +15,6 @@ pub struct StateLines {
     lines: Vec<Told>,
     /// How many have been added since [`begin`](Self::begin).
     added: usize,
-    /// How many there were before.
     before: usize,
 }
 
@@ -70,7 +69,6 @@ impl StateLines {
         entry.line.value = words(Words::in_place_of(mem::take(&mut entry.line.value))).into();
     }
 
-    /// Adds a number.
     pub fn number(&mut self, label: &'static str, number: u64) {
         self.line(label, number, |words| words.number(number));
     }

@@ -14,7 +14,6 @@ use super::time::{LocalTime, Span, Time};
 
 const MILLION: u64 = 1_000_000;
 
-/// One node's clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Clock {
     /// The steady reading at the moment `since`.
@@ -84,7 +83,6 @@ impl Clock {
         self.drift = drift;
     }
 
-    /// How wrong the clock runs.
     pub fn drift(&self) -> Drift {
         self.drift
     }

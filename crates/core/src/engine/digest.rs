@@ -47,7 +47,6 @@ impl Digest {
         u128::from(end.a) << 64 | u128::from(end.b)
     }
 
-    /// The digest of one value.
     pub fn of(value: &impl Hash) -> u128 {
         let mut digest = Self::default();
         value.hash(&mut digest);

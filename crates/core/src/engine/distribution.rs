@@ -11,7 +11,6 @@ use std::sync::{Arc, LazyLock};
 /// How a length of time is drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Distribution {
-    /// Always the same length.
     Constant(Span),
     /// Each nanosecond of a range equally likely.
     Uniform(SpanRange),

@@ -21,11 +21,6 @@ impl Factor {
         Self(times as u64 * WHOLE)
     }
 
-    /// So many thousandths: 1,300 for a factor of 1.3.
-    pub const fn from_thousandths(thousandths: u64) -> Self {
-        Self(thousandths)
-    }
-
     /// This factor in thousandths.
     pub const fn as_thousandths(self) -> u64 {
         self.0

@@ -90,7 +90,6 @@ impl Histogram {
         &mut self.counts[bucket - self.low]
     }
 
-    /// How many were counted.
     pub fn count(&self) -> u64 {
         self.count
     }

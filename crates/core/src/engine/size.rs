@@ -56,7 +56,6 @@ const fn bounded(count: u64) -> u64 {
     }
 }
 
-/// The units, largest first.
 const UNITS: [(&str, u64); 6] =
     [("GB", 1_000_000_000), ("GiB", 1 << 30), ("MB", 1_000_000), ("MiB", 1 << 20), ("KB", 1_000), ("KiB", 1 << 10)];
 

@@ -9,7 +9,6 @@ use super::random::{Domain, Draws, scale};
 /// What becomes of writes that were not durable when their node crashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum OnCrash {
-    /// All are lost.
     #[default]
     Lose,
     /// The first few survive, a number drawn at random.
@@ -21,7 +20,6 @@ pub enum OnCrash {
     Torn,
 }
 
-/// What one crash left.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Survivors {
     /// For each write that was not durable, in order, whether it survived.

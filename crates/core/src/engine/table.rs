@@ -16,7 +16,6 @@ use std::marker::PhantomData;
 /// A key that is a number.
 pub trait Numbered: Copy {
     fn number(self) -> u64;
-    /// The key with this number.
     fn numbered(number: u64) -> Self;
 }
 

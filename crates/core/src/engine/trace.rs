@@ -40,22 +40,16 @@ pub enum RecordKind {
     },
     /// The node handed a message to the network.
     Send {
-        /// The receiver.
         to: NodeId,
-        /// The message's kind.
         kind: &'static str,
-        /// The message.
         text: String,
         /// What the network does with it.
         passage: Delivery,
     },
     /// The node handled a message.
     Deliver {
-        /// The sender.
         from: NodeId,
-        /// The message's kind.
         kind: &'static str,
-        /// The message.
         text: String,
         /// How long it waited in the node's inbox.
         waited: Span,
@@ -66,52 +60,38 @@ pub enum RecordKind {
         from: Option<NodeId>,
         /// The message's kind, or `op`.
         kind: &'static str,
-        /// Why it was dropped.
         reason: DropReason,
     },
     /// A timer of the node fired.
     Timer {
-        /// The timer.
         name: String,
         /// How long the node was too busy to handle it.
         waited: Span,
     },
     /// The workload asked a client for an operation.
     Invoke {
-        /// The operation's number.
         op: u64,
-        /// What was asked.
         text: String,
     },
-    /// An operation ended.
     Return {
-        /// The operation's number.
         op: u64,
-        /// What was answered.
         text: String,
-        /// How it ended.
         outcome: Outcome,
     },
     /// The node wrote to its disk; not durable yet.
     Write {
-        /// What was written.
         text: String,
     },
     /// All that the node had written up to the start of this sync is durable.
     Sync {
-        /// How many writes became durable.
         writes: u64,
     },
-    /// The node's role changed.
     Role {
-        /// The new role.
         role: &'static str,
     },
-    /// The node counted something.
     Note {
         /// The counter.
         name: &'static str,
-        /// How much was added.
         amount: u64,
     },
     /// A fault of the scenario began.
@@ -142,13 +122,12 @@ pub enum RecordKind {
         /// How many writes were lost because they had not been synced.
         lost_writes: u64,
     },
-    /// The node stopped handling anything.
     Pause,
-    /// The node goes on.
     Resume,
     /// Something is wrong with the node's machine from now on.
-    Impaired { by: Impairment },
-    /// It is well again.
+    Impaired {
+        by: Impairment,
+    },
     Mended {
         /// What had been wrong.
         of: Impairment,
@@ -162,19 +141,13 @@ pub enum RecordKind {
     },
     /// The node's clock was set.
     ClockStep {
-        /// How far.
         by: SignedSpan,
     },
-    /// The node's handler panicked.
     Panic {
-        /// The panic's message.
         text: String,
     },
-    /// A property broke.
     Violation {
-        /// The property's name.
         property: String,
-        /// What was seen.
         text: String,
     },
 }
@@ -185,13 +158,11 @@ pub enum Delivery {
     Arrives {
         at: Time,
     },
-    /// It arrives twice.
     Duplicated {
         /// When first.
         at: Time,
         again: Time,
     },
-    /// It is lost by chance.
     Lost,
     /// A partition stands in its way.
     Cut,
@@ -221,9 +192,7 @@ pub enum Delivery {
 /// Why a message was dropped at its receiver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DropReason {
-    /// The node is down.
     Down,
-    /// The node's inbox is full.
     InboxFull,
 }
 
@@ -232,15 +201,11 @@ pub enum DropReason {
 pub enum Impairment {
     /// It takes longer to handle inputs, or to sync.
     Slow,
-    /// Its disk makes no progress.
     DiskStalled,
     /// Its syncs report success and make nothing durable.
     SyncLies,
-    /// Writes fail.
     DiskFull,
-    /// Syncs fail.
     DiskError,
-    /// Its clock runs wrong.
     ClockDrift,
     /// Its program fails requests.
     Errors,
@@ -306,12 +271,9 @@ impl NodeInfo {
 pub struct Header {
     /// The version of Faultlab that made it.
     pub version: String,
-    /// The scenario's title.
     pub title: String,
-    /// The pattern's name.
     pub pattern: String,
     pub seed: u64,
-    /// How long the run lasts.
     pub duration: Span,
     /// The nodes, by their number.
     pub nodes: Vec<NodeInfo>,
@@ -320,9 +282,7 @@ pub struct Header {
 /// What one gauge of one node, or of a group of nodes, showed: a number over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Track {
-    /// The gauge's name.
     pub gauge: &'static str,
-    /// What it shows, for people.
     pub about: &'static str,
     /// The node. Where the values of a group are added up, this is its first node, and the others have no track.
     pub node: NodeId,
@@ -335,7 +295,6 @@ pub struct Track {
 pub struct Trace {
     /// What it is a trace of.
     pub header: Header,
-    /// What happened, in order.
     pub records: Vec<Record>,
     /// How many records were left out after the trace's limit was reached.
     pub left_out: u64,
@@ -345,7 +304,6 @@ pub struct Trace {
 
 /// Takes records as they happen. It sees everything and can influence nothing.
 pub trait Sink: Any + Send {
-    /// Takes the next record.
     fn record(&mut self, record: Record);
 }
 
@@ -363,7 +321,6 @@ impl Recorder {
         Self { records: Vec::new(), limit, left_out: 0 }
     }
 
-    /// The records kept, in order.
     pub fn records(&self) -> &[Record] {
         &self.records
     }

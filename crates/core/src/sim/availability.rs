@@ -15,9 +15,7 @@ const WINDOW: Span = Span::from_millis(500);
 /// Counts windows while operations begin and end.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Availability {
-    /// The present window.
     window: u64,
-    /// How many operations wait.
     waiting: u64,
     /// How many of them have waited since the present window began.
     carried: u64,
@@ -32,7 +30,6 @@ pub(super) struct Availability {
 }
 
 impl Availability {
-    /// An operation begins.
     pub(super) fn begin(&mut self, now: Time) {
         self.advance(now.as_nanos() / WINDOW.as_nanos());
         self.carried += u64::from(now.as_nanos().is_multiple_of(WINDOW.as_nanos()));

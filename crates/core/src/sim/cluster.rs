@@ -139,7 +139,6 @@ impl Default for Limits {
 /// The second phase of a run, in which a core must converge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settle {
-    /// When it begins.
     pub at: Time,
     /// The servers that are healed.
     pub core: Targets,

@@ -9,7 +9,6 @@ use crate::engine::survival::OnCrash;
 use crate::engine::trace::Impairment;
 use crate::engine::{Drift, Factor, Share, SignedSpan, Span, Time};
 
-/// A node's machine.
 #[derive(Default)]
 pub(super) struct Machine {
     pub(super) clock: Clock,

@@ -9,19 +9,15 @@ use crate::engine::Span;
 
 /// What a node does at a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NodeEvent {
     /// It receives a message.
     Receives,
-    /// It sends a message.
     Sends,
-    /// It writes to its disk.
     Writes,
 }
 
 /// What a fault waits for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Moment {
     pub deed: NodeEvent,
     /// Only with messages of this kind.

@@ -6,7 +6,6 @@
 use crate::engine::trace::Delivery;
 use crate::engine::{NodeId, Time};
 
-/// The steps of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Schedule {
     pub steps: Vec<Scheduled>,
@@ -16,7 +15,6 @@ pub struct Schedule {
     pub timers_off: Vec<String>,
 }
 
-/// One event at one node.
 #[derive(Clone, Debug)]
 pub struct Scheduled {
     pub at: Time,
@@ -41,7 +39,6 @@ pub enum Cue {
     Timer(String),
     /// The operation with this number begins.
     Ask(u64),
-    /// All writes become durable.
     Sync,
     Crash,
 }

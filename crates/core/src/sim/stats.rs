@@ -23,9 +23,7 @@ pub struct KindCounts {
     pub sent: u64,
     /// Bytes handed to the network.
     pub bytes: u64,
-    /// Lost by chance.
     pub lost: u64,
-    /// Made to arrive twice.
     pub duplicated: u64,
     /// Stopped by a partition.
     pub cut: u64,

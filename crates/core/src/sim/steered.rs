@@ -12,7 +12,6 @@ use crate::engine::digest::Digest;
 use crate::engine::trace::RecordId;
 use crate::engine::{NodeId, Time};
 
-/// An event for a node.
 pub enum Stimulus<M> {
     Start,
     /// A message, with its sender and the record of its sending.
@@ -51,7 +50,6 @@ pub(super) struct Following {
     pub(super) handled: u128,
 }
 
-/// A message that was sent.
 #[derive(Clone)]
 pub struct InFlight<P> {
     pub from: NodeId,

@@ -17,7 +17,6 @@ use crate::engine::trace::{RecordId, RecordKind};
 use crate::engine::{NodeId, Span, Time};
 use std::hash::{Hash as _, Hasher as _};
 
-/// What became of a fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FaultEffect {
     /// Whether its time has come.
@@ -135,7 +134,6 @@ impl Timetable {
         }
     }
 
-    /// A fault of links ends.
     pub(super) fn restore_links(&mut self, fault: usize, network: &mut Network) {
         if let Some(cut) = self.states[fault].cut.take() {
             network.heal(cut);
@@ -172,7 +170,6 @@ impl Timetable {
         self.planned.insert(fault, moment);
     }
 
-    /// Whether any fault waits now.
     #[inline]
     pub(super) fn is_waiting(&self) -> bool {
         !self.awaited.is_empty()

@@ -99,11 +99,9 @@ pub struct Settled {
     pub core: Vec<NodeId>,
 }
 
-/// A handler's panic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Panic {
     pub node: NodeId,
-    /// The panic's message.
     pub text: String,
 }
 

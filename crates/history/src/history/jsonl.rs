@@ -38,7 +38,6 @@ pub const FORMAT: &str = "faultlab-history";
 
 const HELP: &str = "expected such as {\"type\":\"invoke\",\"process\":\"c1\",\"f\":\"write\",\"value\":1,\"t\":1000}";
 
-/// The first line.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Head<'a> {
@@ -81,7 +80,6 @@ fn is_nil(value: &Datum) -> bool {
     *value == Datum::Nil
 }
 
-/// What the first line promises.
 pub(super) struct Promise {
     pub(super) model: Option<String>,
     events: Option<u32>,

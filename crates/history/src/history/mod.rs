@@ -71,7 +71,6 @@ pub struct Moment {
     pub time: Time,
 }
 
-/// Something that a client asked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
     /// Who asked: a place in [`History::processes`].
@@ -80,22 +79,18 @@ pub struct Operation {
     pub function: u32,
     /// What object was asked, if there are several: operations on different keys do not meet.
     pub key: Option<Datum>,
-    /// With what argument.
     pub input: Datum,
-    /// When it began.
     pub invoked: Moment,
     /// How it ended; `None` if the history ended first.
     pub completion: Option<Completion>,
 }
 
-/// How an operation ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
     /// Whether it took effect.
     pub outcome: Outcome,
     /// What was answered; means something only if it took effect.
     pub value: Datum,
-    /// When it ended.
     pub at: Moment,
 }
 

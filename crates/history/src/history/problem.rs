@@ -8,7 +8,6 @@ pub struct BadHistory {
     pub line: u32,
     /// What is wrong, in a sentence.
     pub message: String,
-    /// What to do.
     pub help: String,
 }
 

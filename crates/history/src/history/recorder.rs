@@ -13,9 +13,7 @@ const MOST_BACK: Span = Span::from_secs(1);
 /// What an event says about its operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventKind {
-    /// It begins.
     Invoke,
-    /// It ended like this.
     Complete(Outcome),
 }
 
@@ -210,7 +208,6 @@ impl Recorder {
         Ok(())
     }
 
-    /// How many events were taken.
     pub fn events(&self) -> u32 {
         self.history.events
     }

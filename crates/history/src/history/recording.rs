@@ -3,9 +3,7 @@
 use super::{BadHistory, Datum, Format, History, Moment, Recorder, etcd, jepsen, json, jsonl, maps};
 use std::sync::Arc;
 
-/// Everything that was recorded.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recording {
     /// What clients asked and were answered.
     pub history: History,
@@ -15,7 +13,6 @@ pub struct Recording {
 
 /// Something that a nemesis did, such as the beginning or the end of a partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Incident {
     /// When; its `order` is that of the next event of a client.
     pub at: Moment,

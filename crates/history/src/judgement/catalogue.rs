@@ -27,7 +27,6 @@ use faultlab_core::engine::trace::Outcome;
 
 /// What a model is held against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Criterion {
     /// A [`Consistency`](super::Consistency) that the request names.
     Consistency,
@@ -41,7 +40,6 @@ type Judge = fn(&History, &Request) -> Result<Judgement, BadHistory>;
 
 /// A model that histories can be judged by.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Subject {
     pub name: &'static str,
     /// What else it is called: the names of Jepsen's checkers and of Maelstrom's workloads.
@@ -58,7 +56,6 @@ pub struct Subject {
 }
 
 impl Subject {
-    /// The model of this name.
     pub fn named(name: &str) -> Option<&'static Self> {
         MODELS.iter().find(|subject| subject.name == name || subject.aliases.contains(&name))
     }

@@ -103,7 +103,6 @@ impl Judgement {
 /// Why a file got no judgement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotJudged {
-    /// It cannot be read.
     Bad(BadHistory),
     /// It does not say what it is a history of.
     NoModel,
@@ -130,16 +129,13 @@ pub struct Judged {
 
 /// A file's judgement, and what else is known about the file.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Assessment {
-    /// The judgement.
     pub judged: Judged,
     /// How many objects were judged, each by itself; `None` for transactions, which are judged together.
     pub keys: Option<usize>,
     /// The history as it was judged: independent objects are told apart by key. `None` for transactions in EDN, which are
     /// judged without this detour.
     pub history: Option<History>,
-    /// What the nemesis did meanwhile.
     pub nemesis: Vec<Incident>,
 }
 

@@ -34,7 +34,6 @@ impl Keys {
 /// assert_eq!(request.initial, Some(Datum::Int(0)));
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Request {
     /// The consistency that a sequential object must keep.
     pub consistency: Consistency,
@@ -53,7 +52,6 @@ pub struct Request {
 }
 
 impl Request {
-    /// The same with this consistency.
     #[must_use]
     pub fn consistency(self, consistency: Consistency) -> Self {
         Self { consistency, ..self }
@@ -90,7 +88,6 @@ impl Request {
         self.visibility.map_or(self.isolation.name(), Visibility::name)
     }
 
-    /// The same with this limit.
     #[must_use]
     pub fn budget(self, steps: u64) -> Self {
         Self { budget: Some(steps), ..self }

@@ -4,12 +4,10 @@ use crate::history::{Datum, History};
 
 /// What was found out before a limit was reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Doubt {
     pub keys: usize,
     /// How many of them are not known to have a legal order.
     pub undecided: usize,
-    /// The steps that were tried.
     pub steps: u64,
     /// Whether steps were left: then the limit that was reached is that of memory.
     pub memory: bool,

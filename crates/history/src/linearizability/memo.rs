@@ -58,7 +58,6 @@ impl<S: Eq> Memo<S> {
         &self.entries[place as usize].state
     }
 
-    /// How many bytes it takes.
     pub(super) fn bytes(&self) -> usize {
         self.entries.capacity() * size_of::<Entry<S>>() + self.words.capacity() * 8 + self.slots.len() * 4 + self.weight
     }

@@ -34,7 +34,6 @@ use crate::models::Model;
 use crate::models::reading::parts;
 use search::Budget;
 
-/// Whether a history is linearizable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Linearizability {
     /// It is: every key has a legal order.
@@ -45,7 +44,6 @@ pub enum Linearizability {
     Unknown {
         /// How many keys are not known to have a legal order.
         keys: usize,
-        /// The steps that were tried.
         steps: u64,
     },
 }

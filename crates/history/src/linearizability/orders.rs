@@ -17,7 +17,6 @@ const MOST_WORDS: usize = 4 << 20;
 
 /// The operations on one key in the order in which they can have taken effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Order {
     /// The key; `None` if the history has no keys.
     pub key: Option<Datum>,

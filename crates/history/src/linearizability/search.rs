@@ -32,7 +32,6 @@ use std::hash::{Hash, Hasher};
 /// An operation that is to be placed.
 #[derive(Clone, Debug)]
 pub struct Call<'a, O> {
-    /// What was asked.
     pub op: O,
     /// What was answered; `None` if it is unknown whether it took effect.
     pub seen: Option<&'a Datum>,
@@ -64,7 +63,6 @@ impl Default for Limits {
 /// What a search found. Operations are named by their place among the calls.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Found {
-    /// A legal order.
     Order(Vec<u32>),
     /// There is none.
     Stuck {
@@ -73,7 +71,6 @@ pub enum Found {
         /// The first operation, by its end, that cannot be placed before it ends.
         culprit: u32,
     },
-    /// A limit was reached first.
     Exhausted,
 }
 

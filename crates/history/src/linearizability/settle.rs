@@ -22,7 +22,6 @@ pub(super) enum Settled {
     Legal(Option<Vec<u32>>),
     /// It has none.
     Illegal,
-    /// A limit was reached first.
     Exhausted,
 }
 

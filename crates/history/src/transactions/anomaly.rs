@@ -101,7 +101,6 @@ pub enum Anomaly {
     Internal,
     /// Two transactions read the same version and both replaced it: one did not see the other.
     LostUpdate,
-    /// A cycle of dependencies.
     Cycle(Clock, Shape),
 }
 

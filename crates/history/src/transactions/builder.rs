@@ -13,7 +13,6 @@ use faultlab_core::engine::ordered::OrderedMap;
 /// What an event says about its transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// A client asks for it.
     Invoke,
     /// The client learns that it committed.
     Ok,
@@ -82,7 +81,7 @@ impl Builder {
     }
 
     /// The key whose name is this integer.
-    pub(super) fn number(&mut self, number: i64) -> Key {
+    pub fn number(&mut self, number: i64) -> Key {
         if let Some(key) = self.numbers.get(&number) {
             return *key;
         }

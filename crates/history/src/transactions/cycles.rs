@@ -19,7 +19,6 @@ pub(super) struct Cycle {
     pub(super) edges: Vec<Edge>,
 }
 
-/// What the search found.
 #[derive(Default)]
 pub(super) struct Found {
     pub(super) cycles: Vec<Cycle>,

@@ -133,12 +133,10 @@ pub enum Status {
     Unknown,
 }
 
-/// When something happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
     /// Its place among all events of the history; real-time order is the order of these.
     pub place: u32,
-    /// The line of the file.
     pub line: u32,
     /// The time in nanoseconds, if the file says.
     pub time: Option<u64>,
@@ -148,11 +146,9 @@ pub struct Moment {
 pub struct Transaction {
     /// The client, which runs one transaction at a time.
     pub process: i64,
-    /// When it was asked for.
     pub invoked: Moment,
     /// When its client was answered, or gave up; `None` if the history ends before that.
     pub completed: Option<Moment>,
-    /// How it ended.
     pub status: Status,
     /// What it is made of, in order.
     pub ops: Vec<Op>,

@@ -75,7 +75,6 @@ levels! {
 }
 
 impl Level {
-    /// The level of this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|level| level.name() == name)
     }

@@ -14,8 +14,8 @@
 //! Reading order: [`history`] and [`builder`] (what is known), [`edn`], `recorded` and `operations` (how it is written
 //! down), `initial`, `list_append` and `rw_register` (what it proves), `orders` (what clients and clocks prove), `cycles`, `pattern` and
 //! `web` (where it contradicts itself), `versions` and `reach` (in which order registers were written), [`anomaly`] (what a
-//! contradiction is called), [`isolation`] (what it rules out), [`report`], `stories` and `reasons` (saying so), [`generate`]
-//! (histories to try it on). `visibility` has the levels that are defined by what a transaction must see, and `elle` the
+//! contradiction is called), [`isolation`] (what it rules out), [`report`], `stories` and `reasons` (saying so).
+//! `visibility` has the levels that are defined by what a transaction must see, and `elle` the
 //! differences from Elle.
 
 pub mod anomaly;
@@ -23,7 +23,6 @@ pub mod builder;
 mod cycles;
 pub mod edn;
 mod elle;
-pub mod generate;
 pub mod history;
 mod inference;
 mod initial;

@@ -14,7 +14,6 @@ use crate::Verdict;
 use serde::{Serialize, Serializer};
 use std::fmt;
 
-/// The judgement of a history.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Report {
     /// Whether the history can have come from a database of the demanded level: fail if not, unknown if the budget ran
@@ -25,7 +24,6 @@ pub struct Report {
     pub level: Level,
     /// What the history is made of.
     pub workload: Workload,
-    /// How many transactions committed.
     pub committed: usize,
     pub aborted: usize,
     /// How many have an unknown outcome.
@@ -76,7 +74,6 @@ pub struct Participant {
     pub process: i64,
     /// What it did.
     pub operations: String,
-    /// How it ended.
     pub outcome: &'static str,
 }
 

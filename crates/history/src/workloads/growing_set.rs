@@ -43,7 +43,6 @@ struct Read<'a> {
 struct Element {
     /// The first `add` that may have taken effect.
     tried: Option<u32>,
-    /// An `add` that failed.
     failed: Option<u32>,
     /// The first acknowledgement: its moment and its operation.
     added: Option<(u32, u32)>,

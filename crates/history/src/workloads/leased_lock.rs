@@ -19,7 +19,6 @@ use faultlab_core::engine::{Span, Time};
 /// The name of this judge.
 pub const NAME: &str = "leased-lock";
 
-/// An `acquire` that was answered.
 struct Attempt<'a> {
     index: u32,
     owner: &'a Datum,

@@ -15,7 +15,6 @@ const MOST_ADDED: usize = 1 << 26;
 /// How deep defaults may lie in each other.
 const DEEPEST: usize = 16;
 
-/// Variables with their values.
 #[derive(Debug, Default)]
 pub(super) struct Variables {
     values: OrderedMap<String, String>,

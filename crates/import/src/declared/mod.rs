@@ -141,7 +141,6 @@ pub(super) struct SharedSettings {
     pub(super) settings: Settings,
 }
 
-/// Settings by their names.
 pub(super) type Settings = Vec<(String, String)>;
 
 /// What a proxy or a client is configured to call.

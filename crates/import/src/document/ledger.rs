@@ -11,7 +11,6 @@ const MOST_SEARCHED: usize = 200;
 
 /// A field of the imported files that may matter, and that the scenario does not follow.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Ignored {
     /// What has the field, such as `Deployment` or `Envoy`.
     pub kind: String,

@@ -115,7 +115,6 @@ impl Manifests {
         }
     }
 
-    /// Adds what the objects declare.
     pub(super) fn declare(mut self, inventory: &mut Inventory) {
         inventory.about.extend(self.fill_in_namespaces());
         inventory.about.extend(environments::keep_one(&mut self.objects));

@@ -31,7 +31,6 @@ const WAYPOINT: &str = "A waypoint is simulated as a sidecar of each caller in t
                         serves only the Services that are enrolled in it, and its limits hold for all callers together: correct \
                         the calls of the others, and `at_once`.";
 
-/// Adds the components.
 pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes, inventory: &mut Inventory) {
     let maps = Maps::of(manifests);
     let mut services = Services::of(manifests);

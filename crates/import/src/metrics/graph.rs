@@ -129,7 +129,6 @@ impl Metrics {
         (services.into_iter().map(named).collect(), edges)
     }
 
-    /// The graph of all edges.
     pub(crate) fn graph(&self, are_apart: AreApart) -> Result<Graph, Refusal> {
         let (named, [by_ends, messages]) = self.named(are_apart);
         let is_retried =

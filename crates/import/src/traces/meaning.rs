@@ -210,7 +210,6 @@ impl Tags<'_> {
         (part > 0.0 && part <= 1.0).then(|| (part * 1e6).round().max(1.0) as u64)
     }
 
-    /// Whether Envoy wrote the span.
     pub(super) fn is_of_proxy(&self) -> bool {
         self.first(&["component"]) == Some("proxy")
     }

@@ -48,7 +48,6 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 /// A name by its place in [`Names`].
 type Name = u32;
 
-/// Each name once.
 #[derive(Debug, Default)]
 pub(super) struct Names {
     all: Vec<Box<str>>,
@@ -95,9 +94,7 @@ pub(super) enum Side {
     Inside,
     Client,
     Server,
-    /// Writes to a queue.
     Producer,
-    /// Reads from a queue.
     Consumer,
 }
 
@@ -130,7 +127,6 @@ pub(super) struct Span {
     calls_store: bool,
     has_statement: bool,
     prepares_statement: bool,
-    /// Whether it has several messages.
     is_batch: bool,
     /// Whether it may only wait for messages.
     is_poll: bool,

@@ -35,7 +35,6 @@ impl Operations {
     }
 }
 
-/// Finds them.
 pub(super) fn operations(visits: &[Visit], names: &Names) -> Operations {
     let mut services: OrderedMap<Name, OrderedMap<Name, Vec<usize>>> = OrderedMap::new();
     for (place, visit) in visits.iter().enumerate() {

@@ -180,7 +180,6 @@ pub(super) fn stated<'t>(texts: impl Iterator<Item = &'t str>) -> OrderedSet<&'t
     texts.filter(|text| !text.is_empty()).collect()
 }
 
-/// The callers of each party.
 fn callers<'p>(parties: &'p Parties, spans: &[Span]) -> OrderedMap<Name, OrderedSet<Caller<'p>>> {
     let by_number = parties.by_number();
     let mut callers: OrderedMap<Name, OrderedSet<Caller>> = OrderedMap::new();

@@ -15,7 +15,6 @@ pub(super) const TOLERANCE: u64 = 2_000;
 /// A call that ends so much later than its visit was not waited for, even by a clock of milliseconds.
 pub(super) const LATE: u64 = 1_000_000;
 
-/// A request to a service.
 #[derive(Debug)]
 pub(super) struct Visit {
     pub(super) service: Name,
@@ -41,7 +40,6 @@ pub(super) struct Visit {
     pub(super) has_nameless_call: bool,
 }
 
-/// Where a request came from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Caller {
     Outside,
@@ -107,7 +105,6 @@ impl Made {
     }
 }
 
-/// What was called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum To {
     /// A visit, by its place.
@@ -130,7 +127,6 @@ struct Tree<'r> {
     visits: Vec<u32>,
 }
 
-/// All visits of a recording.
 pub(super) fn visits(spans: &[Span]) -> Vec<Visit> {
     let mut tree = Tree::of(spans);
     let (mut visits, roots) = tree.begin_visits();

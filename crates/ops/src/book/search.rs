@@ -26,7 +26,6 @@ pub struct Found {
     /// The name that commands or files know it by.
     pub name: String,
     pub about: String,
-    /// The scenarios that show it.
     pub scenarios: Vec<String>,
     /// The patterns of the simulator that a page or a setting belongs to.
     pub patterns: Vec<String>,

@@ -42,7 +42,6 @@ pub struct Options {
     pub max_writes_per_key: Option<u32>,
 }
 
-/// The number of clients.
 #[derive(Clone, Copy)]
 pub enum Concurrency {
     Total(u16),

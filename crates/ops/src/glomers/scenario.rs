@@ -16,7 +16,6 @@ const TAIL: Span = Span::from_secs(6);
 /// How many keys Maelstrom uses at a time.
 const KEYS: u32 = 10;
 
-/// The user's program.
 pub struct Program<'a> {
     pub command: Vec<String>,
     /// Where its time comes from, unless it is simulated.

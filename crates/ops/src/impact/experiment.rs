@@ -61,7 +61,6 @@ enum Baseline {
     Healthy(Outcomes),
     /// It reached its limit of events.
     Stopped,
-    /// It broke down by itself.
     Collapsed,
 }
 
@@ -260,7 +259,6 @@ impl Experiment {
         Ok(backlog(&run).is_some())
     }
 
-    /// When the fault begins.
     pub(super) fn begins(&self) -> Span {
         self.lasts.times(2) / 5
     }

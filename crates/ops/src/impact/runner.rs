@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 /// Against how many failures of other rows a cure is tried, at most.
 pub(super) const NEIGHBOURS: usize = 40;
 
-/// Makes runs, and counts them.
 pub(super) struct Runner<'r, 'c> {
     control: &'r mut Control<'c>,
     done: usize,

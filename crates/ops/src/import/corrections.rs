@@ -10,9 +10,7 @@ use faultlab_scenario::{Catalogue, Document, Problem, ScenarioError};
 use toml::de::{DeTable, DeValue};
 use toml::{Spanned, Table, Value};
 
-/// A scenario with its corrections.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Corrected {
     /// The imported text, and then the corrections as one `[[change]]`.
     pub scenario: String,

@@ -15,7 +15,6 @@ const P99: f64 = 0.25;
 
 /// How far an imported scenario can be trusted.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Verification {
     /// How much each guess matters; `None` if the load is too high to try them.
     pub trials: Option<Trials>,
@@ -25,13 +24,11 @@ pub struct Verification {
 
 /// What the clients of a run saw.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Seen {
     /// Requests in a second.
     pub rate: f64,
     /// The share of requests that failed, from 0 to 1.
     pub errors: f64,
-    /// The median latency.
     pub p50: Option<Span>,
     /// The 99th percentile of the latency.
     pub p99: Option<Span>,
@@ -39,7 +36,6 @@ pub struct Seen {
 
 /// What happens if the [busiest service](Imported::slowed) is slow.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Trials {
     /// With the scenario as it was imported.
     pub usual: Seen,
@@ -84,7 +80,6 @@ pub struct Comparison {
 
 /// A number that both a recording and a run have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Measure {
     /// It may differ by a tenth.
     Rate,

@@ -34,7 +34,6 @@ const LEVELS: [(&str, &str); 10] = [
 
 /// The texts of the files that Jepsen writes beside a history. Each may be empty, or only the beginning of its file.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct JepsenFiles {
     /// `test.edn`.
     pub test: String,

@@ -48,7 +48,6 @@ impl Stage {
     }
 }
 
-/// A learner's store.
 pub struct Store<'a> {
     pub patterns: &'a Catalogue,
     /// The command that runs one server.

@@ -33,7 +33,6 @@ pub const PILES_UP: &str = "piles_up";
 /// A scenario that is run with changes.
 #[derive(Clone)]
 pub(super) struct Subject {
-    /// The name of its file.
     pub(super) name: String,
     pattern: &'static dyn AnyPattern,
     /// The file in the user's own words, without its variants.
@@ -61,7 +60,6 @@ impl Subject {
         Ok(Self { name: source.name.clone(), pattern: loaded.pattern(), written, complete, nodes })
     }
 
-    /// The same without these tables.
     pub(super) fn without(&self, tables: &[&str]) -> Self {
         let mut subject = self.clone();
         subject.written.retain(|name, _| !tables.contains(&name));

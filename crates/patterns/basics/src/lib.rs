@@ -5,6 +5,5 @@ pub mod ids;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("basics", "requests and replies", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 2] = [&echo::Echo, &ids::Ids];

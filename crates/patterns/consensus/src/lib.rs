@@ -7,6 +7,5 @@ pub mod redlock;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("consensus", "servers that agree", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 4] = [&raft::Raft, &paxos::Paxos, &lock::Lock, &redlock::Redlock];

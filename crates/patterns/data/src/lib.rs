@@ -15,7 +15,6 @@ pub mod shards;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("data", "stores with several copies", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 6] =
     [&failover::Failover, &shards::Shards, &quorum::Quorum, &crdt::Crdt, &log::Log, &cache::Cache];

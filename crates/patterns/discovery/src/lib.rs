@@ -5,6 +5,5 @@ pub mod registry;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("discovery", "how services find each other", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 2] = [&registry::Registry, &gossip::Gossip];

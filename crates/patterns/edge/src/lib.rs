@@ -6,7 +6,6 @@ pub mod twin;
 use faultlab_core::engine::Span;
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("edge", "devices and clients at the edge of a network", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 2] = [&twin::Twin, &federated::Federated];
 

@@ -5,6 +5,5 @@ pub mod operator;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("operations", "running a system, and changing it while it runs", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 2] = [&configuration::Configuration, &operator::ControlPlane];

@@ -5,6 +5,5 @@ pub mod spiking;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("physics", "networks that physics or biology sets the rules for", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 2] = [&quantum::Quantum, &spiking::Spiking];

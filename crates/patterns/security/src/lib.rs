@@ -9,7 +9,6 @@ use faultlab_core::engine::Span;
 use faultlab_core::sim::workload;
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("security", "nodes that lie, and whom to trust", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 3] = [&bft::Bft, &chain::Chain, &trust::Trust];
 

@@ -26,11 +26,9 @@ pub struct Plan {
     pub workers: u32,
     /// How many requests can be held.
     pub room: usize,
-    /// The planted bug.
     pub bug: Option<Bug>,
 }
 
-/// A request of a caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
     from: NodeId,
@@ -45,7 +43,6 @@ pub struct Request {
 pub struct Activator {
     plan: Fixed<Plan>,
     waiting: VecDeque<Request>,
-    /// How many instances are ready.
     ready: u32,
     /// How many requests were passed on and not answered.
     open: u32,

@@ -84,7 +84,6 @@ pub type Served = (NodeId, u32);
 /// Of what a request is a part.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SpanContext {
-    /// What is asked.
     pub target: &'static Target,
     /// The request that the caller serves; `None` for a client.
     pub part_of: Option<Served>,

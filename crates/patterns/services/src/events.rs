@@ -14,7 +14,6 @@ use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 // A tag of its own is quicker to read than one that hides in a field.
 #[repr(u8)]
 pub enum NodeEvent {
-    /// It began a call.
     Called {
         route: u32,
         /// The call; none if a limit refused it.
@@ -28,8 +27,10 @@ pub enum NodeEvent {
         hedge: bool,
     },
     /// It did not make an attempt that was due.
-    Withheld { call: SlabKey, status: Status },
-    /// A call ended.
+    Withheld {
+        call: SlabKey,
+        status: Status,
+    },
     Closed {
         call: SlabKey,
         /// How; none if it was abandoned.
@@ -37,7 +38,6 @@ pub enum NodeEvent {
     },
     /// It finished the work on a request, or began to refresh a cached answer.
     Worked {
-        /// The request.
         job: SlabKey,
         asked: Asked,
     },
@@ -49,7 +49,6 @@ pub enum NodeEvent {
     },
     /// It needs the call that it begins next.
     Needs {
-        /// For which request.
         job: SlabKey,
         /// Whether the request goes on if the call fails.
         optional: bool,
@@ -62,8 +61,9 @@ pub enum NodeEvent {
         took: Span,
     },
     /// It did not let a request in.
-    Rejected { from: NodeId },
-    /// It asked an instance.
+    Rejected {
+        from: NodeId,
+    },
     Asked {
         call: SlabKey,
         /// About which key.
@@ -88,24 +88,26 @@ pub enum NodeEvent {
         /// The number that the answer names.
         attempt: Attempt,
     },
-    /// An attempt ended.
     Ended {
         route: u32,
         /// Which instance had been asked.
         instance: u32,
-        /// Its number.
         attempt: Attempt,
         status: Status,
     },
-    /// It let a request in.
-    Accepted { from: NodeId },
+    Accepted {
+        from: NodeId,
+    },
     /// It let the other instances follow a canary.
     Promoted {
         /// How many requests the canary had answered.
         requests: u64,
     },
     /// It did what a runbook asked for.
-    Acted { action: Action, instances: u32 },
+    Acted {
+        action: Action,
+        instances: u32,
+    },
     /// It looked at the load of its instances.
     Looked {
         /// How many told how busy they are.
@@ -115,18 +117,15 @@ pub enum NodeEvent {
     },
     /// It looked at the number of requests of its service.
     Counted {
-        /// How many instances are ready.
         ready: u32,
         /// How many requests they and the activator have.
         requests: u64,
     },
     /// It judged the answers of a new version.
     Checked {
-        /// How many requests there were.
         requests: u64,
         failed: u64,
     },
-    /// It answered a request.
     Replied {
         to: NodeId,
         /// The number that the caller gave it.

@@ -137,7 +137,6 @@ faultlab_scenario::counters! {
     OWN_FAILURES = "own_failures";
 }
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("services", "services that call each other", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 1] = [&Services];
 

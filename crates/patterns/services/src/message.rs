@@ -16,23 +16,19 @@ use std::sync::Arc;
 /// The number of an attempt, unique for its caller.
 pub type Attempt = SlabKey;
 
-/// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Status {
-    /// It succeeded.
     Ok,
     /// It was refused: the service is full, shuts down, or the caller did not even ask.
     Refused,
     /// The service failed, or one that it needs.
     Failed,
-    /// No answer came in time.
     TimedOut,
 }
 
 /// Why an attempt has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Failure {
     /// The connection was refused: the instance is down, or not ready. It has not seen the request.
     Refused,
@@ -47,7 +43,6 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// All kinds.
     pub const ALL: &'static [Self] = &[Self::Refused, Self::Reset, Self::Timeout, Self::Overloaded, Self::Error];
 
     /// The kind of a reply; `None` for a success.
@@ -72,7 +67,6 @@ impl Failure {
     }
 }
 
-/// What a request asks for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Asked {
     /// The operation of a client that it is a part of. In graphs with `share` or `one_of`, read it with [`operation`](Self::operation).
@@ -129,31 +123,24 @@ pub enum Cancelled {
     Needless,
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A request. Its caller waits for the time that is `left`: a length, because clocks differ.
     Request {
-        /// Its number.
         attempt: Attempt,
         asked: Asked,
         /// How long its caller still waits.
         left: Span,
-        /// Its trace context.
         context: Aside<SpanContext>,
     },
-    /// The answer.
     Reply {
-        /// The number of the request.
         attempt: Attempt,
-        /// How it ended.
         status: Status,
         /// Where the time went, or that the connection has failed.
         spent: Spent,
     },
     /// The caller no longer needs an answer.
     Cancel {
-        /// The number of the request.
         attempt: Attempt,
         /// A service does not hold a needless cancellation against those whom it calls.
         why: Cancelled,
@@ -176,32 +163,27 @@ pub enum Msg {
         drain: Span,
     },
     /// An instance serves this version now.
-    Ready { version: u32 },
-    /// An instance has stopped.
+    Ready {
+        version: u32,
+    },
     Gone,
     /// A controller asks what an instance has done since the last question.
     Measure,
-    /// An instance tells.
     Measured {
         /// The share of its workers' time that was busy.
         busy: Share,
-        /// Requests that succeeded.
         ok: u64,
-        /// Requests that it failed.
         failed: u64,
     },
     /// A controller asks an instance whether it lives.
     Probe {
-        /// The number of the question.
         number: u64,
     },
     Alive {
-        /// The number of the question.
         number: u64,
     },
     /// A controller asks an instance how many requests it has.
     Count,
-    /// An instance tells.
     Counted {
         /// Those that it works on and those that wait.
         requests: u64,
@@ -222,7 +204,9 @@ pub enum Msg {
         sticky: bool,
     },
     /// The new version has stored what belongs to a key in a form that the old one cannot read.
-    Converted { key: u32 },
+    Converted {
+        key: u32,
+    },
     /// A caller stops, and closes its connections. It is also what a probe gets from an instance that does not listen.
     Disconnect,
 }
@@ -265,7 +249,6 @@ pub enum Timer {
     Phase,
     /// A controller looks at the load.
     Look,
-    /// A controller probes its instances.
     Probe,
     /// The probes have taken too long.
     Unanswered,
@@ -318,7 +301,6 @@ pub enum Installed {
     Spec {
         /// How many instances there should be. A database has a fixed number, and keeps the place of its primary here.
         instances: u32,
-        /// How far the release is.
         release: Progress,
     },
 }
@@ -326,13 +308,10 @@ pub enum Installed {
 /// What a controller has decided about a new version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Progress {
-    /// The release has not begun.
     Pending,
     /// The version is being checked.
     Watched,
-    /// All instances should run it.
     Promoted,
-    /// No instance should run it.
     RolledBack,
 }
 

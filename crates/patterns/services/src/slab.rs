@@ -10,7 +10,6 @@ use std::fmt;
 pub struct SlabKey {
     /// The number of the value, counted from the first.
     pub number: u32,
-    /// Where it is.
     pub place: u32,
 }
 
@@ -66,7 +65,6 @@ impl<T> Slab<T> {
         value.as_ref().filter(|_| *number == key.number)
     }
 
-    /// The same, to be changed.
     pub fn get_mut(&mut self, key: SlabKey) -> Option<&mut T> {
         let (number, value) = self.places.get_mut(key.place as usize)?;
         value.as_mut().filter(|_| *number == key.number)
@@ -85,12 +83,10 @@ impl<T> Slab<T> {
         value.as_ref().map(|_| SlabKey { number: *number, place })
     }
 
-    /// How many values there are.
     pub fn len(&self) -> usize {
         self.places.len() - self.free.len()
     }
 
-    /// Whether there is nothing.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -103,7 +99,6 @@ impl<T> Slab<T> {
         self.places.iter().enumerate().filter_map(held).filter_map(|key| Some((key, self.get(key)?)))
     }
 
-    /// The same, to be changed.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = (SlabKey, &mut T)> {
         let places = self.places.iter_mut().zip(0..);
         places.filter_map(|((number, value), place)| Some((SlabKey { number: *number, place }, value.as_mut()?)))

@@ -13,7 +13,6 @@ pub mod two_phase_commit;
 
 use faultlab_scenario::{AnyPattern, Group};
 
-/// The patterns of this crate.
 pub static GROUP: Group = Group::new("transactions", "changes in several databases that belong together", &PATTERNS);
 static PATTERNS: [&dyn AnyPattern; 5] =
     [&two_phase_commit::TwoPhaseCommit, &tcc::Tcc, &saga::Saga, &outbox::Outbox, &queue::Queue];

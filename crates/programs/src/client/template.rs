@@ -16,7 +16,6 @@ pub(super) fn fill(template: &str, request: &Request) -> String {
     })
 }
 
-/// What looks like a placeholder.
 pub(super) fn placeholders(template: &str) -> impl Iterator<Item = &str> {
     let names = template.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0));
     names.filter(|name| !name.is_empty() && name.chars().all(|letter| letter.is_ascii_lowercase() || letter == '_'))

@@ -88,7 +88,6 @@ pub(crate) struct Exit {
 }
 
 impl Life {
-    /// A job is done.
     fn finish(&mut self) {
         self.phase = Phase::Over;
         self.is_ready = true;
@@ -107,7 +106,6 @@ impl Life {
         !self.suspensions.is_empty()
     }
 
-    /// The exits with a failure.
     pub(crate) fn failures(&self) -> impl Iterator<Item = &Exit> {
         self.exits.iter().filter(|exit| exit.how != SUCCESS)
     }

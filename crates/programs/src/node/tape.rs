@@ -66,7 +66,6 @@ impl Entry {
                 call.as_ref().is_none_or(|calls| calls.split('|').any(|call| call == verb))
                     && file.as_ref().is_none_or(|glob| files.iter().any(|name| damage::matches(glob, name)))
             }),
-            _ => false,
         }
     }
 }

@@ -50,7 +50,6 @@ pub(super) fn remark(kind: Kind, history: &History, stats: &Stats) -> Remark {
     Remark::new("Cost", format!("{cost} · {spread}")).with_counts([(SPREAD_P50, median), (SPREAD_MAX, longest)])
 }
 
-/// How one value has spread.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Spread {
     /// From its acknowledgement or first read to the beginning of the last read that lacks it.

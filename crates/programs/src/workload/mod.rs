@@ -39,7 +39,6 @@ impl Kind {
         matches!(self, Self::Broadcast | Self::GSet | Self::GCounter | Self::PnCounter | Self::Kafka | Self::JobQueue)
     }
 
-    /// Whether its operations are transactions.
     pub fn has_transactions(self) -> bool {
         matches!(self, Self::TxnListAppend | Self::TxnRwRegister)
     }

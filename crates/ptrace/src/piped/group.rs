@@ -59,7 +59,6 @@ impl Drop for Group {
     }
 }
 
-/// The keeper's `main`.
 pub(crate) fn keep() -> ! {
     outlast_host();
     let program = io::read_to_string(io::stdin()).unwrap_or_default();

@@ -56,16 +56,23 @@ impl Resume {
 pub(super) enum Wait {
     /// Nothing else.
     Time,
-    /// A line on standard input.
     Input,
     /// A file, a child or a signal. It repeats its call whenever one of these may have changed.
     Files,
     /// A wake-up at an address that held this value.
-    Futex { address: u64, value: u32, mask: u32, is_shared: bool },
+    Futex {
+        address: u64,
+        value: u32,
+        mask: u32,
+        is_shared: bool,
+    },
     /// This child, which borrows its memory until it executes a program or ends.
     Vfork(Pid),
     /// The end of this sync, after which its call has this result.
-    Sync { number: u64, result: i64 },
+    Sync {
+        number: u64,
+        result: i64,
+    },
     /// Something in a system call that the tracer does not know.
     Kernel,
     /// A processor, which it gets at this time. Only then does it begin its call.

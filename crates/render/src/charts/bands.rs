@@ -22,7 +22,6 @@ const LANES: usize = 120;
 /// Above this many servers, lanes are drawn without labels in them.
 const ROOMY: usize = 12;
 
-/// Composes the chart.
 pub(super) fn compose(trace: &Trace, timeline: &Timeline) -> Picture {
     let mut grain = 1;
     loop {
@@ -392,7 +391,6 @@ fn most<T: Copy + PartialEq>(pixels: &[T]) -> T {
     *pixels.iter().max_by_key(frequency).expect("a grain holds at least one pixel")
 }
 
-/// The greatest value.
 fn greatest<T: Copy + Ord>(pixels: &[T]) -> T {
     *pixels.iter().max().expect("a grain holds at least one pixel")
 }

@@ -11,13 +11,10 @@ use super::sheet::{self, Key, MARGIN, WIDTH};
 /// How objectives fare as one setting changes.
 #[derive(Clone, Debug)]
 pub struct Capacity {
-    /// What the picture says.
     pub title: String,
-    /// Where it comes from.
     pub origin: String,
     /// The setting and its unit.
     pub across: String,
-    /// The objectives.
     pub objectives: Vec<Objective>,
     /// The runs under each condition, such as with and without faults.
     pub searches: Vec<Probes>,
@@ -28,7 +25,6 @@ pub struct Capacity {
 pub struct Objective {
     /// The number and its unit.
     pub name: String,
-    /// The bound.
     pub limit: u64,
     /// Whether the number grows by powers of ten, as latency does.
     pub is_logarithmic: bool,
@@ -37,7 +33,6 @@ pub struct Objective {
 /// The runs of one search.
 #[derive(Clone, Debug)]
 pub struct Probes {
-    /// Its name.
     pub name: String,
     /// The lowest and the highest limit that a seed found.
     pub interval: Option<(u64, u64)>,

@@ -13,18 +13,14 @@ use faultlab_core::engine::Span;
 /// Distributions to be compared.
 #[derive(Clone, Debug)]
 pub struct Curves {
-    /// What the picture says.
     pub title: String,
-    /// Where it comes from.
     pub origin: String,
-    /// The curves.
     pub curves: Vec<Curve>,
 }
 
 /// One distribution.
 #[derive(Clone, Debug)]
 pub struct Curve {
-    /// Its name.
     pub name: String,
     /// The lengths measured, in ascending order.
     pub lengths: Vec<Span>,
@@ -37,9 +33,7 @@ pub struct Curve {
 /// A length that is known beforehand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Known {
-    /// The length.
     pub length: Span,
-    /// Where it belongs.
     pub place: Place,
     /// Whether it was published; otherwise it was computed.
     pub printed: bool,
@@ -208,7 +202,6 @@ impl Decades {
     }
 }
 
-/// A round length for people.
 fn millis(nanos: u64) -> String {
     match nanos {
         1_000_000_000.. => format!("{} s", grouped(nanos / 1_000_000_000)),

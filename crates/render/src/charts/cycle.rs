@@ -16,7 +16,6 @@ const LINE: i32 = 19;
 const LEFT: i32 = MARGIN + 34;
 const RIGHT: i32 = WIDTH - MARGIN;
 
-/// The picture of a contradiction.
 pub(super) fn compose(cycle: &Cycle) -> Picture {
     let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
     let room = WIDTH - 2 * MARGIN;

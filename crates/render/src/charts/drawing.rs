@@ -16,7 +16,6 @@ const RIGHT: i32 = WIDTH - MARGIN;
 const NUMBERS: Type = Type::plain(12, QUIET);
 const TITLE: Type = Type::bold(13, INK);
 
-/// Composes the chart.
 pub(super) fn compose(trace: &Trace, timeline: &Timeline, drawing: &Drawing) -> Picture {
     let (mut picture, top) = sheet::titled(trace, &drawing.about);
     let keys = drawing.keys.iter().map(|key| (swatch(key.shape, key.ink), key.text.clone()));

@@ -13,7 +13,6 @@ const CAUSES: usize = 3;
 const AFFECTED: Colour = Colour(255, 240, 200);
 const TROUBLE: Colour = Colour(251, 225, 227);
 
-/// Composes the chart.
 pub(super) fn compose(trace: &Trace, graph: &CallGraph) -> Picture {
     let slice = graph.worst_slice();
     let shows = format!("the calls from {} to {}", seconds(graph.start_of(slice)), seconds(graph.start_of(slice + 1)));

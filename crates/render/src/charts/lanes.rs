@@ -45,7 +45,6 @@ impl Frame {
     }
 }
 
-/// The picture of a story.
 pub(super) fn compose(story: &Story, nemesis: &[Disturbance]) -> Picture {
     let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
     let room = WIDTH - 2 * MARGIN;

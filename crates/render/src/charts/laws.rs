@@ -10,37 +10,28 @@ use super::sheet::{self, Key, MARGIN, WIDTH};
 /// Formulas, and what was measured.
 #[derive(Clone, Debug)]
 pub struct Laws {
-    /// What the picture says.
     pub title: String,
-    /// Where it comes from.
     pub origin: String,
     /// The setting along the axis, which is a share.
     pub across: String,
     /// Where the axis ends; it begins at zero.
     pub upto: f64,
-    /// The formulas.
     pub laws: Vec<Law>,
 }
 
-/// One formula.
 #[derive(Clone, Debug)]
 pub struct Law {
-    /// Its name.
     pub name: String,
     /// The shares that it gives, at equal steps from one end of the axis to the other.
     pub heights: Vec<f64>,
-    /// What was measured.
     pub points: Vec<Point>,
 }
 
 /// A share that was measured.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Point {
-    /// The setting.
     pub at: f64,
-    /// The share.
     pub value: f64,
-    /// Its interval.
     pub interval: (f64, f64),
 }
 

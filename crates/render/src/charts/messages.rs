@@ -33,7 +33,6 @@ const OUTCOMES: [Outcome; 11] = [
     ("too many in flight", Colour(91, 42, 134), false, |count| count.capped),
 ];
 
-/// Composes the chart.
 pub(super) fn compose(trace: &Trace, timeline: &Timeline) -> Picture {
     let (mut picture, top) = sheet::begin(trace, timeline, "what became of messages");
     let rows = rows(timeline);

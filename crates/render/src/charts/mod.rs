@@ -77,7 +77,6 @@ impl Format {
 pub struct Chart {
     /// Its name, which is the file's name without the ending.
     pub name: &'static str,
-    /// The file.
     pub bytes: Vec<u8>,
 }
 
@@ -87,7 +86,6 @@ pub enum ChartError {
     /// The drawing library refused.
     #[error("the picture `{chart}` could not be drawn: {reason}")]
     Draw {
-        /// Which picture.
         chart: &'static str,
         /// What the library said.
         reason: String,
@@ -154,7 +152,6 @@ pub fn draw_capacity(capacity: &Capacity, format: Format) -> Result<Chart, Chart
     Ok(Chart { name: "capacity", bytes: render::render("capacity", &capacity::compose(capacity), format)? })
 }
 
-/// Draws distributions.
 pub fn draw_curves(curves: &Curves, format: Format) -> Result<Chart, ChartError> {
     picture::register_fonts()?;
     Ok(Chart { name: "curves", bytes: render::render("curves", &curves::compose(curves), format)? })

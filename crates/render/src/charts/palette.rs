@@ -3,7 +3,6 @@
 
 use faultlab_core::engine::trace::Outcome;
 
-/// Red, green and blue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Colour(pub(crate) u8, pub(crate) u8, pub(crate) u8);
 
@@ -34,7 +33,6 @@ pub(crate) const WHITE: Colour = Colour(255, 255, 255);
 pub(crate) const INK: Colour = Colour(28, 32, 38);
 /// Texts that help.
 pub(crate) const QUIET: Colour = Colour(92, 99, 110);
-/// Axes.
 pub(crate) const AXIS: Colour = Colour(140, 146, 156);
 /// Lines behind everything.
 pub(crate) const GRID: Colour = Colour(230, 233, 238);
@@ -46,16 +44,13 @@ pub(crate) const DOWN: Colour = Colour(236, 236, 236);
 pub(crate) const DOWN_STROKE: Colour = Colour(70, 70, 70);
 /// A fault's bar and the shade that it throws.
 pub(crate) const FAULT: Colour = Colour(196, 203, 216);
-/// What is wrong.
 pub(crate) const WRONG: Colour = Colour(178, 24, 43);
 /// The sides of a partition, in turn.
 pub(crate) const SIDES: [Colour; 4] =
     [Colour(52, 58, 70), Colour(206, 211, 220), Colour(116, 124, 138), Colour(170, 176, 188)];
-/// The median.
 pub(crate) const MEDIAN: Colour = Colour(11, 79, 138);
 /// Nearly the worst.
 pub(crate) const NINETY_NINE: Colour = Colour(190, 104, 0);
-/// The worst.
 pub(crate) const WORST: Colour = Colour(216, 196, 164);
 
 /// The parts of a bar, from the bottom to the top.

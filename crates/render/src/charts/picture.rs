@@ -90,7 +90,6 @@ impl Type {
         FontDesc::new(FAMILY, f64::from(self.size * zoom) * LINE_HEIGHT, style)
     }
 
-    /// How wide a text is.
     pub(crate) fn width(self, text: &str) -> i32 {
         // A text that cannot be measured cannot be drawn either, and drawing will say so.
         let width = self.font(1).box_size(text).map_or(0, |(width, _)| width as i32 + 1);
@@ -115,19 +114,37 @@ impl Type {
     }
 }
 
-/// One thing to draw.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
     /// A filled rectangle; opacity in percent.
-    Fill { area: Area, colour: Colour, opacity: u8 },
+    Fill {
+        area: Area,
+        colour: Colour,
+        opacity: u8,
+    },
     /// A line through points.
-    Path { points: Vec<(i32, i32)>, colour: Colour, width: u32 },
-    /// A filled outline.
-    Polygon { points: Vec<(i32, i32)>, colour: Colour },
+    Path {
+        points: Vec<(i32, i32)>,
+        colour: Colour,
+        width: u32,
+    },
+    Polygon {
+        points: Vec<(i32, i32)>,
+        colour: Colour,
+    },
     /// A filled circle.
-    Dot { at: (i32, i32), radius: u32, colour: Colour },
+    Dot {
+        at: (i32, i32),
+        radius: u32,
+        colour: Colour,
+    },
     /// A text on one line.
-    Text { at: (i32, i32), text: String, anchor: Anchor, look: Type },
+    Text {
+        at: (i32, i32),
+        text: String,
+        anchor: Anchor,
+        look: Type,
+    },
 }
 
 /// A picture: shapes in the order in which they cover each other, on white.

@@ -13,7 +13,6 @@ use super::{ChartError, Format};
 /// Pixels of a bitmap for each unit of the picture: small texts stay sharp on fine screens.
 const ZOOM: i32 = 2;
 
-/// Draws the picture.
 pub(super) fn render(chart: &'static str, picture: &Picture, format: Format) -> Result<Vec<u8>, ChartError> {
     let failed = |reason: String| ChartError::Draw { chart, reason };
     let (width, height) = (picture.width as u32, picture.height as u32);

@@ -10,7 +10,6 @@ use super::picture::{Anchor, Picture, Type};
 /// The look of the numbers at an axis.
 const NUMBERS: Type = Type::plain(12, QUIET);
 
-/// Time from left to right.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TimeAxis {
     pub(super) left: i32,

@@ -8,7 +8,6 @@ use super::picture::{Anchor, Area, Picture, Type};
 use super::scale::grouped;
 use faultlab_report::timeline::Timeline;
 
-/// How wide every picture is.
 pub(super) const WIDTH: i32 = 1200;
 /// The free margin at both sides.
 pub(super) const MARGIN: i32 = 36;
@@ -17,7 +16,6 @@ const LEGEND: Type = Type::plain(12, INK);
 
 /// One entry of a legend.
 pub(super) enum Key {
-    /// A filled bar.
     Fill(Colour),
     /// A filled bar with strokes of the second colour.
     Hatch(Colour, Colour),
@@ -25,15 +23,10 @@ pub(super) enum Key {
     Stripe,
     /// A triangle.
     Arrow(Colour),
-    /// A cross.
     Cross,
-    /// A line.
     Line(Colour, u32),
-    /// A ring.
     Ring,
-    /// A ring of another colour.
     ColouredRing(Colour),
-    /// A cross of another colour.
     ColouredCross(Colour),
     /// A filled circle.
     Dot(Colour),

@@ -9,23 +9,16 @@ use super::picture::{Anchor, Area, Picture, Type};
 use super::scale::grouped;
 use super::sheet::{self, Key, MARGIN, WIDTH};
 
-/// How often several things happen.
 #[derive(Clone, Debug)]
 pub struct Rates {
-    /// What the picture says.
     pub title: String,
-    /// Where it comes from.
     pub origin: String,
-    /// The rows.
     pub rows: Vec<Rate>,
 }
 
-/// How often one thing happens.
 #[derive(Clone, Debug)]
 pub struct Rate {
-    /// What.
     pub name: String,
-    /// How often it happened.
     pub count: u64,
     /// Of how many times.
     pub of: u64,
@@ -38,24 +31,18 @@ pub struct Rate {
 /// How several measures are spread over runs.
 #[derive(Clone, Debug)]
 pub struct Spreads {
-    /// What the picture says.
     pub title: String,
-    /// Where it comes from.
     pub origin: String,
     /// What the parts of each measure are, for the legend: classes of runs.
     pub parts: Vec<String>,
-    /// The measures.
     pub spreads: Vec<Spread>,
 }
 
-/// How one measure is spread.
 #[derive(Clone, Debug)]
 pub struct Spread {
-    /// Its name.
     pub name: String,
     /// For each part its values in ascending order, and how often each was measured.
     pub parts: Vec<Vec<(u64, u64)>>,
-    /// The median.
     pub median: u64,
     /// Whether the axis is evenly divided from zero to this value; otherwise it is logarithmic.
     pub whole: Option<u64>,

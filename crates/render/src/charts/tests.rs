@@ -3,6 +3,7 @@
 use super::picture::{Anchor, Picture, Shape};
 use super::*;
 use crate::fixture::Fabric;
+use crate::generate::{self, Engine, Settings};
 use crate::sample::Sample;
 use faultlab_core::engine::trace::{Delivery, DropReason, Outcome, RecordKind};
 use faultlab_core::engine::{NodeId, Span, Time};
@@ -10,7 +11,6 @@ use faultlab_history::history::Moment;
 use faultlab_history::judgement::{Consistency, Request, Subject};
 use faultlab_history::models::Model;
 use faultlab_history::models::register::Register;
-use faultlab_history::transactions::generate::{self, Engine, Settings};
 use faultlab_history::transactions::{Workload, edn, judge_edn};
 
 /// Twenty seconds of Raft: an election, a partition around the leader, a crash, a pause, some 20,000 records.

@@ -10,7 +10,6 @@ use faultlab_report::states::{Slot, States};
 use faultlab_report::timeline::{self, Interval};
 use serde::Serialize;
 
-/// The version of the format.
 const VERSION: u32 = 2;
 
 /// What is small.

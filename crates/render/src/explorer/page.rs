@@ -7,10 +7,8 @@ use faultlab_core::engine::trace::Trace;
 use faultlab_report::states::States;
 use std::ops::Deref;
 
-/// A run to be shown.
 #[derive(Clone, Copy)]
 pub struct Shown<'a> {
-    /// What happened.
     pub trace: &'a Trace,
     /// The states of the nodes. Read only when everything else is written, so that recording them can take until then.
     pub states: &'a dyn Deref<Target = States>,
@@ -125,7 +123,6 @@ const STYLES: &[&str] = &[
 ];
 const WITHOUT_SCRIPT: &str = "This page draws the run with JavaScript, which is switched off. The same run in other forms lies beside this file: trace.jsonl, summary.json and charts.";
 
-/// The page of one run.
 pub fn page(run: &Shown) -> String {
     assemble(&run.trace.header.title, &[run])
 }

@@ -4,7 +4,6 @@ use super::Part;
 use faultlab_core::engine::trace::{Delivery, DropReason, Record, RecordId, RecordKind, Trace};
 use faultlab_core::engine::{NodeId, Time};
 
-/// One copy of a message.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Message<'t> {
     /// The record of its sending.

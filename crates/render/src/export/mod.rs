@@ -106,7 +106,6 @@ fn tell(trace: &Trace, record: &Record) -> String {
     told(trace, &words(&record.what, |node| name(trace, node)))
 }
 
-/// A node's name.
 fn name(trace: &Trace, node: NodeId) -> String {
     faultlab_report::words::name(&trace.header.nodes, node)
 }

@@ -43,7 +43,6 @@ struct Event {
     args: Map<String, Value>,
 }
 
-/// Something with a length.
 struct Slice {
     during: Interval,
     name: String,

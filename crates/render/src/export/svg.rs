@@ -86,7 +86,6 @@ struct Lane {
     reach: f64,
     /// Half-way up.
     y: f64,
-    /// Half of the band's height.
     half: f64,
 }
 

@@ -11,7 +11,6 @@ use faultlab_history::transactions::Workload;
 use faultlab_report::texts::Texts;
 use serde::Serialize;
 
-/// The version of the format.
 const VERSION: u32 = 1;
 
 /// Longer arguments and answers are cut off: a list of ten thousand elements is unreadable, and each read repeats it.
@@ -39,7 +38,6 @@ struct Head<'a> {
     processes: Vec<&'a str>,
     functions: Vec<&'a str>,
     keys: Vec<String>,
-    /// What a nemesis did meanwhile.
     nemesis: Vec<DisturbanceHead>,
     orders: Vec<OrderHead<'a>>,
 }
@@ -178,7 +176,6 @@ fn signed(from: u64, to: u64) -> u64 {
     (forward.wrapping_shl(1) ^ (forward >> 63)) as u64
 }
 
-/// The columns of operations.
 #[derive(Default)]
 struct Rows {
     columns: [Column; 12],

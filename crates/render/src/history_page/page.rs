@@ -6,18 +6,13 @@ use faultlab_history::history::{History, Incident};
 use faultlab_history::judgement::Judged;
 use faultlab_history::linearizability::Order;
 
-/// A history to be shown.
 #[derive(Clone, Copy)]
 pub struct Shown<'a> {
-    /// What it is called.
     pub title: &'a str,
-    /// What clients saw.
     pub history: &'a History,
-    /// The verdict.
     pub judged: &'a Judged,
     /// The legal order of each key, if the model has any.
     pub orders: &'a [Order],
-    /// What a nemesis did meanwhile.
     pub nemesis: &'a [Incident],
 }
 
@@ -80,7 +75,6 @@ const STYLES: &[&str] = &[include_str!("../explorer/page/page.css"), include_str
 const WITHOUT_SCRIPT: &str = "This page draws the history with JavaScript, which is switched off. `faultlab judge` says \
                               the same in words, and `--svg` draws the violation.";
 
-/// The page of a history.
 pub fn page(shown: &Shown) -> String {
     let blocks = [block::encode(shown)];
     Page { title: shown.title, styles: STYLES, modules: MODULES, without_script: WITHOUT_SCRIPT, blocks: &blocks }

@@ -46,7 +46,6 @@ impl Sections {
         self.add(&column.0);
     }
 
-    /// A section of JSON.
     pub(crate) fn json(&mut self, head: &impl Serialize) {
         self.add(&serde_json::to_vec(head).expect("a head is plain data"));
     }

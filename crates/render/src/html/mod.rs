@@ -8,6 +8,7 @@
 mod block;
 mod link;
 #[cfg(test)]
+#[path = "tests/unpack.rs"]
 pub(super) mod unpack;
 
 pub(super) use block::{Column, Sections};
@@ -21,7 +22,6 @@ const HTML: &str = include_str!("page.html");
 pub(super) struct Page<'a> {
     /// What the browser shows as its name.
     pub(super) title: &'a str,
-    /// Its styles.
     pub(super) styles: &'a [&'a str],
     /// Its modules, each after all that it imports.
     pub(super) modules: &'a [Module],

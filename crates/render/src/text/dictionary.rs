@@ -4,11 +4,8 @@ use super::Message;
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-/// A language that people read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Locale {
-    /// The language of the sources.
     #[default]
     English,
     /// Simplified Chinese.
@@ -90,7 +87,6 @@ impl Dictionary {
         Self { texts: texts.into_iter().map(text).collect(), forms: forms.into_iter().map(form).collect() }
     }
 
-    /// The translation of one paragraph.
     pub(crate) fn get(&self, english: &str) -> Option<&str> {
         self.texts.get(&key(english)).map(String::as_str)
     }
@@ -114,7 +110,6 @@ impl Dictionary {
         })
     }
 
-    /// Whether it has no translations.
     pub fn is_empty(&self) -> bool {
         self.texts.is_empty()
     }

@@ -29,7 +29,6 @@ const FACT_LINES: usize = 10;
 /// A property that broke, with all that there is to say about it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Failure {
-    /// The property's name.
     #[serde(skip)]
     pub property: &'static str,
     /// The property as a sentence.

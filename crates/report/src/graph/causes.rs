@@ -25,7 +25,6 @@ const FEW: u64 = 10;
 
 /// A service whose own trouble mattered.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Cause {
     /// The service, by its place among the nodes.
     pub service: usize,
@@ -42,7 +41,6 @@ pub struct Cause {
 
 /// One trouble of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Phase {
     pub health: Health,
     /// From its first slice to its last.

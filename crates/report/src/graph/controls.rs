@@ -22,13 +22,11 @@ const MINOR: u64 = 5;
 
 /// How many requests of users are bad with and without the faults of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Controls {
     /// A request is bad if it fails. If hardly any fail, it is bad if it takes longer than this.
     pub late_after_ns: Option<u64>,
     /// In the run itself.
     pub bad: u64,
-    /// Without any fault.
     pub without_faults: u64,
     /// By fault. Empty if the faults were only removed together.
     pub faults: Vec<FaultControl>,
@@ -38,7 +36,6 @@ pub struct Controls {
 
 /// How many requests are bad with and without one fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct FaultControl {
     /// What it did, as in [`CallGraph::faults`]. Faults with the same words count as one.
     pub fault: String,

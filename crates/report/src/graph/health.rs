@@ -15,15 +15,12 @@ const BACKLOG: Span = Span::from_secs(1);
 
 /// How a service was in a slice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Health {
-    /// Nothing was wrong.
     Healthy,
     /// Its requests failed or were slow because of another service, or of an earlier trouble.
     Affected,
     /// An instance had crashed, and did not serve again yet.
     Down,
-    /// An instance was paused.
     Paused,
     /// A partition lay between it and a caller.
     CutOff,

@@ -37,11 +37,9 @@ pub const USERS: usize = 0;
 
 /// Who called whom in a run, and how that went.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CallGraph {
     /// How long a slice is. The last may be shorter.
     pub slice: Span,
-    /// When the run was over.
     pub end: Time,
     /// The [`USERS`], then the services. Callers come before those whom they call, unless calls form a cycle.
     pub nodes: Vec<Service>,
@@ -145,11 +143,9 @@ impl Service {
 
 /// All calls from one node to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Call {
     /// The caller, by its place among the nodes.
     pub from: usize,
-    /// The service that it calls.
     pub to: usize,
     pub slices: Vec<CallNumbers>,
 }
@@ -177,7 +173,6 @@ impl CallGraph {
         graph
     }
 
-    /// The clients.
     pub fn users(&self) -> &Service {
         &self.nodes[USERS]
     }
@@ -187,7 +182,6 @@ impl CallGraph {
         &self.nodes[USERS + 1..]
     }
 
-    /// The one with this name.
     pub fn service(&self, name: &str) -> Option<&Service> {
         self.services().iter().find(|service| service.name == name)
     }

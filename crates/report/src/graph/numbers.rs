@@ -5,13 +5,9 @@ use serde::Serialize;
 
 /// Failed requests by kind, as their callers saw them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Errors {
-    /// The connection was refused.
     pub refused: u64,
-    /// The connection was reset.
     pub reset: u64,
-    /// No answer came in time.
     pub timeout: u64,
     /// The service was full, shed load or had reached a limit.
     pub overloaded: u64,
@@ -26,7 +22,6 @@ impl Errors {
         [("refused", refused), ("reset", reset), ("timeout", timeout), ("overloaded", overloaded), ("error", error)]
     }
 
-    /// All of them.
     pub fn sum(&self) -> u64 {
         self.refused + self.reset + self.timeout + self.overloaded + self.error
     }
@@ -34,7 +29,6 @@ impl Errors {
 
 /// The numbers of a service. A request counts in the slice in which it is sent, and its result in the one in which it ends.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Numbers {
     /// Requests that callers sent, retries and hedges included.
     pub requests: u64,
@@ -62,9 +56,7 @@ pub struct Numbers {
     pub limited: u64,
     /// The periods in which an instance used up its CPU limit.
     pub throttled: u64,
-    /// Requests that succeeded.
     pub ok: u64,
-    /// Requests that failed.
     pub errors: Errors,
     /// Requests that their callers cancelled as needless. They have neither succeeded nor failed.
     pub needless: u64,
@@ -110,11 +102,9 @@ pub struct Numbers {
     pub mean_queue: u64,
     /// Of a queue: the age of its oldest message.
     pub oldest: Span,
-    /// Instances that served.
     pub instances: u32,
     /// Instances that had crashed.
     pub down: u32,
-    /// Instances that were paused.
     pub paused: u32,
 }
 
@@ -172,7 +162,6 @@ impl Numbers {
         all
     }
 
-    /// Requests that ended.
     pub fn ended(&self) -> u64 {
         self.ok + self.errors.sum()
     }
@@ -213,16 +202,12 @@ impl Numbers {
 
 /// The numbers of the calls from one node to another. A call takes one request, or more with retries and hedges.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct CallNumbers {
-    /// Calls that began.
     pub calls: u64,
     /// Calls that failed and were not optional, so that their caller failed too.
     pub failed_calls: u64,
-    /// Requests that were sent.
     pub requests: u64,
     pub failed_requests: u64,
-    /// Requests that were retries.
     pub retries: u64,
     /// How long the calls that ended had taken in all.
     #[serde(skip)]

@@ -21,7 +21,6 @@ pub enum ReadError {
     Io {
         /// The line, from 1.
         line: usize,
-        /// What the system said.
         error: io::Error,
     },
     /// It is the trace of a Faultlab that writes another format.
@@ -32,12 +31,10 @@ pub enum ReadError {
     Line {
         /// The line, from 1.
         line: usize,
-        /// What is wrong with it.
         reason: String,
     },
 }
 
-/// The first line.
 #[derive(Deserialize)]
 struct HeaderLine {
     format: String,
@@ -58,7 +55,6 @@ struct NodeLine {
     region: Option<String>,
 }
 
-/// Every other line.
 #[derive(Deserialize)]
 struct RecordLine {
     id: u64,

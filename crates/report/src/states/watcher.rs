@@ -234,7 +234,6 @@ impl Book {
         self.states.texts.number(text).into()
     }
 
-    /// The number of a label.
     fn label(&mut self, slot: Slot, label: &str) -> u32 {
         self.label.clear();
         self.label.push(char::from(slot as u8));

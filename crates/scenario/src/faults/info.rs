@@ -15,7 +15,6 @@ use serde_json::Value;
 pub struct FaultInfo {
     /// Its key in a `[[fault]]`.
     pub name: String,
-    /// What it does.
     pub about: String,
     /// What is written there, if it is no table of settings.
     pub written: String,

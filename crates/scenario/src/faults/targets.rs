@@ -10,7 +10,6 @@ use faultlab_core::sim::fault::Targets;
 pub(crate) struct Candidates {
     /// Roles that are worth targeting.
     aims: &'static [&'static str],
-    /// The names of the servers.
     pub(crate) servers: Vec<String>,
     pub(crate) clients: Vec<String>,
 }

@@ -23,7 +23,6 @@ pub(crate) struct About {
     pub(crate) counters: &'static [Counter],
     pub(crate) former_properties: migrate::Table,
     own_measures: &'static [Measure],
-    /// The names of its gauges.
     pub(crate) gauges: Vec<&'static str>,
     /// The kinds of its messages; empty if they are not listed.
     pub(crate) kinds: Vec<&'static str>,

@@ -46,7 +46,6 @@ impl Added {
         self.0.push(Part { protocol: type_name::<P>(), typed: Arc::new(typed) });
     }
 
-    /// Whether nothing was added.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -147,17 +147,13 @@ impl Readings {
 /// What a gauge of a node came to in the end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GaugeReport {
-    /// The gauge's name.
     pub gauge: &'static str,
     /// The name of the node, or of the group whose values are added up.
     pub node: String,
-    /// Its first value.
     pub first: u64,
     pub last: u64,
     pub least: u64,
-    /// The greatest.
     pub most: u64,
-    /// How often it changed.
     pub changes: u64,
 }
 

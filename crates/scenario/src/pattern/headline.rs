@@ -29,7 +29,6 @@ pub struct Headline {
 
 /// What a [`Headline`] came to in one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Reading {
     /// A count or a length of time.
     pub value: Limit,

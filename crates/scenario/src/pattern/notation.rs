@@ -41,7 +41,6 @@ impl de::Error for Unreadable {
 /// A value, or why there is none.
 type Read<T> = Result<T, Unreadable>;
 
-/// The text of one value.
 #[derive(Clone, Copy)]
 struct Text<'t>(&'t str);
 

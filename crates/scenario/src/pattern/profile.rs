@@ -27,7 +27,6 @@ use std::fmt::Display;
 /// assert!(info.mistakes().is_empty());
 /// ```
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct ProfileInfo {
     /// The product's name for `faultlab explain`. A product can have several profiles.
     pub product: &'static str,
@@ -39,7 +38,6 @@ pub struct ProfileInfo {
     pub table: &'static str,
     /// The value of that setting. `None` if the pattern's own defaults are those of the product.
     pub profile: Option<&'static str>,
-    /// The sources that were read.
     pub upstreams: Vec<Upstream>,
     /// The values that come from the product or stand in for it.
     pub values: Vec<ProfileValue>,
@@ -61,7 +59,6 @@ pub struct ProfileInfo {
 
 /// A source that was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Upstream {
     /// A repository on GitHub as `owner/name`, or the title of a document.
     pub repository: &'static str,
@@ -71,7 +68,6 @@ pub struct Upstream {
 
 /// A value of a profile, and where it comes from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct ProfileValue {
     /// The name of the setting or constant.
     pub name: &'static str,
@@ -79,7 +75,6 @@ pub struct ProfileValue {
     pub value: String,
     /// Whether a scenario file can change it.
     pub is_setting: bool,
-    /// The repository that has `file`.
     pub repository: Option<&'static str>,
     /// The upstream file. `None` if the value is an assumption.
     pub file: Option<&'static str>,
@@ -89,11 +84,9 @@ pub struct ProfileValue {
 
 /// Behaviour that the model shares with a product.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct ProfileRule {
     /// The behaviour, in a sentence.
     pub text: &'static str,
-    /// The repository that has `file`.
     pub repository: &'static str,
     /// The upstream file.
     pub file: &'static str,

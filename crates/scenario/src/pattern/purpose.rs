@@ -4,7 +4,6 @@ use faultlab_check::{Kind, NO_PANIC, Property};
 
 /// What a property is for. Summaries list the guarantees, and name the others only if they do not hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Purpose {
     /// What the system promises its users. Settings and faults may break it.
     Guarantee,

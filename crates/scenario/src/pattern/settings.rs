@@ -73,13 +73,11 @@ pub struct SettingInfo {
     pub name: String,
     /// Its default as written in a file; empty if there is none.
     pub default: String,
-    /// What it does.
     pub about: String,
 }
 
 /// A table within the settings of a pattern.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SettingTable {
     /// Where it stands: `config.services.NAME`, where the file chooses the name.
     pub path: String,

@@ -38,7 +38,6 @@ pub(crate) enum Needs {
 
 /// Something in the rest of a scenario without which a [`Tradeoff`] does no harm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Hazard {
     /// A clock runs faster or slower than the pattern [tolerates](super::Tolerance::drift).
     DriftingClocks,
@@ -49,7 +48,6 @@ pub enum Hazard {
     RunLongerThan(Span),
     /// The same, and it has faults, losses, or settings of its own for the network, the machines or the load.
     TroubledRunLongerThan(Span),
-    /// A crash wipes a disk.
     LostDisk,
     /// A clock is set during the run.
     SetClocks,

@@ -36,7 +36,6 @@ struct Key {
     events: u64,
 }
 
-/// The replays so far.
 pub(super) struct Replays<'r> {
     /// The run that they repeat, and its settings.
     report: &'r RunReport,

@@ -51,7 +51,6 @@ impl Operations {
     }
 }
 
-/// What a replay has shown.
 pub(super) struct Replay {
     pub(super) violations: Vec<Violation>,
     /// The properties that had nothing to judge, or stayed undecided, and why.

@@ -21,7 +21,6 @@ pub(crate) enum Wrong {
     Other(String),
 }
 
-/// A mistake, with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Mistake {
     pub(crate) at: Range<usize>,

@@ -5,7 +5,6 @@
 pub struct Unreadable {
     /// Its name, and what is wrong with it.
     pub message: String,
-    /// What to do.
     pub help: String,
 }
 

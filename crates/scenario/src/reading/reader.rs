@@ -76,7 +76,6 @@ enum Form<'t, 'i> {
     Table(&'t DeTable<'i>),
 }
 
-/// Reads one value.
 struct Reader<'f, 't, 'i> {
     value: Value<'t, 'i>,
     findings: &'f Findings<'t>,
@@ -222,7 +221,6 @@ impl<'de> de::Deserializer<'de> for Reader<'_, '_, '_> {
     }
 }
 
-/// The entries of a table.
 struct Entries<'f, 't, 'i> {
     rest: toml::map::Iter<'t, Spanned<DeString<'i>>, Spanned<DeValue<'i>>>,
     value: Option<(&'t Spanned<DeString<'i>>, &'t Spanned<DeValue<'i>>)>,
@@ -284,7 +282,6 @@ impl<'de> de::MapAccess<'de> for Entries<'_, '_, '_> {
     }
 }
 
-/// The items of a list.
 struct Items<'f, 't, 'i> {
     rest: std::slice::Iter<'t, Spanned<DeValue<'i>>>,
     gaps: &'f Cell<bool>,

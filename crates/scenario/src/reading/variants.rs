@@ -15,7 +15,6 @@ use schemars::{Schema, json_schema};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-/// The key of the table.
 pub(crate) const KEY: &str = "variants";
 
 /// The key of the list of changes.

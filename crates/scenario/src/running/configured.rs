@@ -41,7 +41,6 @@ pub(crate) enum Refusal {
     Impossible(String),
 }
 
-/// A pattern with its settings.
 pub(crate) trait AnyConfigured: Send + Sync {
     fn about(&self) -> About;
     /// What is wrong with the settings, on a network whose messages take at least so long. The other methods need settings without
@@ -49,7 +48,6 @@ pub(crate) trait AnyConfigured: Send + Sync {
     fn problems(&self, latency: Span) -> Vec<SettingProblem>;
     /// The servers and clients, before they are placed in regions.
     fn nodes(&self) -> Vec<NodeInfo>;
-    /// The pattern's own properties.
     fn properties(&self) -> Vec<Property>;
     fn tolerance(&self) -> Tolerance;
     fn tradeoffs(&self) -> Vec<Tradeoff>;

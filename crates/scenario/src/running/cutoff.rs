@@ -16,7 +16,6 @@ pub enum Awaited {
     Nothing,
     /// The first violation of any property.
     Any,
-    /// The violation of this property.
     Property(&'static str),
 }
 

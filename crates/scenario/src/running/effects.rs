@@ -44,7 +44,6 @@ impl FaultReport {
 pub struct DrawnFault {
     /// What it is: the key under which a file has it.
     pub name: &'static str,
-    /// When it began.
     pub at: Span,
     /// How long it lasted; `None` is to the end of the run.
     pub lasts: Option<Span>,

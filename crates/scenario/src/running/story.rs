@@ -15,7 +15,6 @@ const EXAMPLES: usize = 4;
 
 /// A story as the run explorer plays it.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Story {
     /// Empty if one of them does not fit: captions that a change has made false are worse than none.
     steps: Vec<Step>,
@@ -26,16 +25,13 @@ pub struct Story {
 
 /// Why a step does not fit a run.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct Misfit {
     /// Its list in `[story]`: `step` or `cured`.
     #[serde(skip)]
     pub list: &'static str,
     pub index: usize,
-    /// What is wrong.
     #[serde(skip)]
     pub message: String,
-    /// What to do.
     #[serde(skip)]
     pub help: String,
     /// What it names, if the run has no such thing. Otherwise its moment never comes.

@@ -18,9 +18,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Summary {
     pub format_version: u32,
-    /// The version of Faultlab.
     pub version: &'static str,
-    /// The scenario's title.
     pub title: String,
     pub pattern: &'static str,
     pub seed: u64,
@@ -28,16 +26,12 @@ pub struct Summary {
     pub verdict: &'static str,
     /// Why the run was over: `finished`, `event-limit` or `panicked`.
     pub end: &'static str,
-    /// The digest of the run.
     pub digest: String,
     /// How long the run was to last.
     pub duration_ns: u64,
-    /// When it was over.
     pub ended_ns: u64,
-    /// Events handled.
     pub events: u64,
     pub properties: Vec<PropertySummary>,
-    /// Every bound of the scenario.
     pub expectations: Vec<ExpectationSummary>,
     pub operations: OperationSummary,
     /// What machines could not take, or lost.
@@ -47,9 +41,7 @@ pub struct Summary {
     /// The faults that the nemesis drew.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub nemesis: Vec<DrawnSummary>,
-    /// Messages by kind.
     pub messages: BTreeMap<&'static str, MessageSummary>,
-    /// Counters noted by the pattern.
     pub counters: BTreeMap<&'static str, u64>,
     /// What each gauge of each node came to, by gauge and node, if a trace was kept.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -109,7 +101,6 @@ pub struct ExpectationSummary {
     status: &'static str,
 }
 
-/// What became of operations.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct OperationSummary {
     invoked: u64,
@@ -142,7 +133,6 @@ pub struct MachineSummary {
     disk_failures: u64,
 }
 
-/// A fault of the file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct FaultSummary {
     fault: &'static str,

@@ -18,7 +18,6 @@ use toml::{Table, Value};
 
 /// A setting of a scenario that gives up some of the properties by which it is judged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct WeakSetting {
     /// As a file would write it: `acks = "1"`.
     pub setting: String,
@@ -47,7 +46,6 @@ impl WeakSetting {
     }
 }
 
-/// What makes a setting weak.
 #[derive(Clone, Copy)]
 pub(crate) enum Weakness {
     Tradeoff(Tradeoff),

@@ -39,7 +39,6 @@ impl SettleTable {
     }
 }
 
-/// The expectations of a scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expect {
     /// Whether and how a core must converge at the end of the run.
@@ -48,7 +47,6 @@ pub struct Expect {
     pub settles_within: Option<Span>,
     /// Properties that must break, all of them and no others: this scenario demonstrates how.
     pub violates: Vec<String>,
-    /// Properties that are not judged.
     pub ignores: Vec<String>,
     /// Bounds on counters, quantiles and shares, in the order of the file.
     pub bounds: Vec<(String, Bound)>,
@@ -66,7 +64,6 @@ pub struct Bound {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
     Count(u64),
-    /// A length of time.
     Time(Span),
     Share(Share),
 }

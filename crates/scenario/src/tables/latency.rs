@@ -18,7 +18,6 @@ pub struct Latency {
     written: Written,
 }
 
-/// How a distribution was written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Written {
     Range(SpanRange),

@@ -27,7 +27,6 @@ use std::ops::Range;
 
 pub(super) type Locate<'a> = &'a dyn Fn(&[&str]) -> Range<usize>;
 
-/// Collects problems with their places.
 struct Collector<'a> {
     locate: Locate<'a>,
     problems: Vec<Problem>,

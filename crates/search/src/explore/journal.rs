@@ -14,7 +14,6 @@ use std::collections::BTreeSet;
 use std::io::{self, BufRead};
 use std::ops::Range;
 
-/// The version of the format.
 pub const FORMAT: u32 = 2;
 
 /// What people change most between two sweeps.
@@ -45,7 +44,6 @@ pub struct Header {
     /// The scenario's file, as it was named; another name is no other sweep.
     pub file: String,
     pub pattern: String,
-    /// The scenario's title.
     pub title: String,
     /// The digest of the text of the scenario's file.
     pub file_digest: String,
@@ -194,7 +192,6 @@ pub enum BadJournal {
     Outcome {
         /// Which line, counted from one.
         line: u64,
-        /// What is wrong.
         reason: String,
     },
     /// A line is of another seed than the one that should follow.
@@ -219,7 +216,6 @@ pub struct Reader<R> {
 }
 
 impl<R: BufRead> Reader<R> {
-    /// Begins to read.
     pub fn new(lines: R) -> Self {
         Self { lines, line: 0, buffer: Vec::new(), sound: 0 }
     }

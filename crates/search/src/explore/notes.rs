@@ -11,11 +11,9 @@ const MOST_KINDS: usize = 64;
 
 /// A note that some seeds have had.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Note {
     /// As the first of them had it.
     pub text: String,
-    /// How many they were.
     pub seeds: u64,
 }
 

@@ -74,10 +74,8 @@ pub struct Outcome {
     pub our_fault: Option<String>,
 }
 
-/// A property that broke.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Broken {
-    /// Its name.
     pub property: String,
     pub at_ns: u64,
     pub seen: String,

@@ -17,11 +17,9 @@ pub const ENOUGH: u64 = 100;
 /// How much a row of the scoreboard may cost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Effort {
-    /// The seeds that are tried.
     pub seeds: Range<u64>,
     /// How many failing ones are enough.
     pub enough: u64,
-    /// How many threads work.
     pub jobs: usize,
 }
 

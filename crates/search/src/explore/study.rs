@@ -11,9 +11,7 @@ use faultlab_scenario::study::{Case, Measurement, Model, Prediction, Published, 
 /// What was measured for one case.
 #[derive(Clone, Debug)]
 pub struct Measured {
-    /// The case's name.
     pub case: String,
-    /// How many trials there were.
     pub trials: u32,
     /// How long they took, in ascending order; those that never ended are left out.
     pub lengths: Vec<Span>,
@@ -37,11 +35,8 @@ pub struct Comparison {
 /// A number with its 95 % confidence interval: a share, milliseconds, or a count.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Estimate {
-    /// The number.
     pub value: f64,
-    /// The interval's lower end.
     pub low: f64,
-    /// The interval's upper end.
     pub high: f64,
 }
 

@@ -23,9 +23,7 @@ pub struct Sweep<'a> {
     pub scenario: &'a dyn AnyScenario,
     /// Of which class each seed is.
     pub mix: Mix,
-    /// In which order messages come.
     pub orders: Orders,
-    /// How many threads work.
     pub jobs: usize,
 }
 

@@ -57,7 +57,6 @@ pub struct Measured {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct OurFault {
     pub seed: u64,
-    /// The class of its plan.
     pub class: Class,
     pub said: String,
 }
@@ -335,17 +334,13 @@ fn entry<'a, V: Default>(table: &'a mut BTreeMap<String, V>, name: &str) -> &'a 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Summary {
     pub format_version: u32,
-    /// The version of Faultlab.
     pub version: String,
     pub pattern: String,
-    /// The scenario's title.
     pub title: String,
     /// The digest of the scenario's file.
     pub file_digest: String,
     pub mix: String,
-    /// The orders of messages.
     pub order: String,
-    /// The first seed.
     pub from: u64,
     /// Whether every seed was run; if not, the user stopped the sweep, or it stopped at a failure.
     pub complete: bool,
@@ -376,9 +371,7 @@ pub struct PropertySummary {
     pub property: Property,
     /// The share of seeds under which it broke.
     pub rate: f64,
-    /// The interval's lower end.
     pub rate_low: f64,
-    /// The interval's upper end.
     pub rate_high: f64,
 }
 
@@ -402,14 +395,12 @@ pub struct DistributionSummary {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subject {
     pub pattern: String,
-    /// The scenario's title.
     pub title: String,
     pub file_digest: String,
     /// The mix, as it is written in `--mix`.
     pub mix: String,
     /// The orders of messages, as they are written in `--order`.
     pub order: String,
-    /// The first seed.
     pub from: u64,
     /// How many seeds there are to run.
     pub seeds: u64,

@@ -6,7 +6,6 @@ use crate::prelude::*;
 /// How long it waits before it asks again.
 const PATIENCE: Span = Span::from_millis(100);
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Client {
     servers: u32,

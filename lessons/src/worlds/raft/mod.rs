@@ -70,7 +70,6 @@ impl fmt::Debug for End {
     }
 }
 
-/// What the nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A candidate asks for a vote in this term, and says how its log ends.
@@ -118,7 +117,6 @@ pub enum Alarm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Do(u64);
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     promise: Promise,

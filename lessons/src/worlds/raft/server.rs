@@ -25,7 +25,6 @@ struct Leader {
     waiting: OrderedMap<u64, NodeId>,
 }
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Server {
     election: Version,

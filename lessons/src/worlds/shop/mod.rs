@@ -72,7 +72,6 @@ pub enum Msg {
     Health(u64, bool),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// This bot sends its next request.

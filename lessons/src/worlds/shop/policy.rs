@@ -54,7 +54,6 @@ pub enum Status {
     Error,
     /// The server rejected it without work.
     Shed,
-    /// No answer came in time.
     Timeout,
     /// Another attempt of the call succeeded first.
     Cancelled,

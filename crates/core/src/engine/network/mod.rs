@@ -32,7 +32,6 @@ use window::{Change, Scope, Sent, Treated, WindowId, Windows};
 /// How a directed link treats its messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkSettings {
-    /// How long a message travels.
     pub latency: Distribution,
     /// The share of messages that vanish.
     pub loss: Share,
@@ -51,7 +50,6 @@ pub struct LinkSettings {
 /// What the network sees of a message.
 #[derive(Clone, Copy, Debug)]
 pub struct Parcel {
-    /// The message's kind.
     pub kind: &'static str,
     /// How many bytes it takes.
     pub size: u32,
@@ -328,7 +326,6 @@ impl Network {
         id
     }
 
-    /// Ends a cut.
     pub fn heal(&mut self, cut: CutId) {
         self.reach.remove(cut);
         self.look();

@@ -40,7 +40,6 @@ pub enum Policy {
 /// The most changes of priority between two draws of all of them.
 pub const DEEPEST: u32 = 16;
 
-/// An order of messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Order {
     policy: Policy,

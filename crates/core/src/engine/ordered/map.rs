@@ -24,22 +24,18 @@ pub struct OrderedMap<K, V> {
 type Place = (usize, usize);
 
 impl<K, V> OrderedMap<K, V> {
-    /// An empty map.
     pub const fn new() -> Self {
         Self { chunks: Vec::new(), len: 0 }
     }
 
-    /// How many entries it has.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Removes all entries.
     pub fn clear(&mut self) {
         self.chunks.truncate(1);
         self.chunks.iter_mut().for_each(Vec::clear);
@@ -57,7 +53,6 @@ impl<K, V> OrderedMap<K, V> {
         self.iter().map(|(key, _)| key)
     }
 
-    /// The values, by their keys.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + Clone {
         self.iter().map(|(_, value)| value)
     }
@@ -187,7 +182,6 @@ impl<K: Ord, V> OrderedMap<K, V> {
         Err((chunk, low))
     }
 
-    /// The value of a key.
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,

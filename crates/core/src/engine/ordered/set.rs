@@ -12,22 +12,18 @@ use std::ops::RangeBounds;
 pub struct OrderedSet<T>(OrderedMap<T, ()>);
 
 impl<T> OrderedSet<T> {
-    /// An empty set.
     pub const fn new() -> Self {
         Self(OrderedMap::new())
     }
 
-    /// How many members it has.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether it has none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Removes all members.
     pub fn clear(&mut self) {
         self.0.clear();
     }
@@ -37,12 +33,10 @@ impl<T> OrderedSet<T> {
         Members(self.0.iter())
     }
 
-    /// The least member.
     pub fn first(&self) -> Option<&T> {
         self.0.first_key_value().map(|(member, ())| member)
     }
 
-    /// Takes out the least member.
     pub fn pop_first(&mut self) -> Option<T> {
         self.0.pop_first().map(|(member, ())| member)
     }
@@ -54,7 +48,6 @@ impl<T> OrderedSet<T> {
 }
 
 impl<T: Ord> OrderedSet<T> {
-    /// Whether this is a member.
     pub fn contains<Q: Ord + ?Sized>(&self, member: &Q) -> bool
     where
         T: Borrow<Q>,
@@ -62,7 +55,6 @@ impl<T: Ord> OrderedSet<T> {
         self.0.contains_key(member)
     }
 
-    /// The member that equals this.
     pub fn get<Q: Ord + ?Sized>(&self, member: &Q) -> Option<&T>
     where
         T: Borrow<Q>,
@@ -83,7 +75,6 @@ impl<T: Ord> OrderedSet<T> {
         self.0.remove(member).is_some()
     }
 
-    /// The members in a range.
     pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> Members<'_, T>
     where
         T: Borrow<Q>,

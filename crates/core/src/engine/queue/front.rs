@@ -178,7 +178,6 @@ impl Front {
         self.heap_remove(self.places[key.slot as usize] as usize);
     }
 
-    /// Empties the array.
     pub(super) fn clear(&mut self) {
         self.keys.clear();
         self.heaped = false;

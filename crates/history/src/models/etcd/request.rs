@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 const FUNCTIONS: &str = "`range`, `put`, `delete`, `txn`, `lease-grant`, `lease-revoke` and `compact`";
 
-/// A request of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Request {
     Single(Step),

@@ -3,7 +3,7 @@
 //! Two statements are tested on small histories. *Soundness*: if some serial order explains a history, the judge finds
 //! nothing. *Completeness*: if none does and the order of versions of every list is observed, it finds something.
 
-use crate::transactions::generate::{self, Engine, Settings};
+use crate::generate::{self, Engine, Settings};
 use crate::transactions::history::{Action, History, Op, Status, Transaction};
 use crate::transactions::{Level, Options, Workload, check, edn};
 use faultlab_core::engine::random::{Domain, Stream};

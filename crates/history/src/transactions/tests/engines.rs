@@ -1,6 +1,6 @@
 //! Databases that are broken in a known way are convicted of exactly that.
 
-use crate::transactions::generate::{self, Engine, Settings};
+use crate::generate::{self, Engine, Settings};
 use crate::transactions::{Level, Options, Workload, check};
 use faultlab_core::engine::ordered::OrderedSet;
 

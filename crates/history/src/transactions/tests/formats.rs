@@ -1,8 +1,8 @@
 //! The same transactions in other formats get the same report.
 
+use crate::generate::{self, Engine, Settings};
 use crate::history::{Format, jsonl};
 use crate::judgement::{self, NotJudged, Request};
-use crate::transactions::generate::{self, Engine, Settings};
 use crate::transactions::{Workload, edn};
 
 fn judged(text: &str, format: Option<Format>, workload: Workload) -> judgement::Judgement {

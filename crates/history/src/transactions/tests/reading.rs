@@ -1,8 +1,9 @@
 //! What the notation allows, and what is said about what it does not.
 
 use super::textbook::concurrent;
+use crate::generate;
 use crate::transactions::history::{Action, Status};
-use crate::transactions::{History, Level, Options, edn, generate, judge};
+use crate::transactions::{History, Level, Options, edn, judge};
 
 const ASK: &str = "{:type :invoke, :f :txn, :process 0, :value [[:append x 1]]}\n";
 

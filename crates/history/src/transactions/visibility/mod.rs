@@ -25,7 +25,6 @@ use serde_json::json;
 
 /// A level of atomic visibility. Each includes read committed and the levels above it here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Visibility {
     /// A read has seen the transactions that earlier reads of its own transaction showed.
     MonotonicAtomicView,
@@ -51,7 +50,6 @@ impl Visibility {
         }
     }
 
-    /// The level of this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|level| level.name() == name)
     }

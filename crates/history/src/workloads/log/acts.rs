@@ -11,7 +11,6 @@ use faultlab_core::engine::trace::Outcome;
 
 /// Something that a client did, or tried to do.
 pub(super) enum Act<'a> {
-    /// It sent a message.
     Send {
         /// To which key: its letters, because JSON has no other keys.
         key: String,
@@ -21,12 +20,17 @@ pub(super) enum Act<'a> {
         outcome: Outcome,
     },
     /// It got messages of a key. A poll that returned nothing has no such act.
-    Poll { key: String, batch: Vec<(i64, &'a Datum)> },
+    Poll {
+        key: String,
+        batch: Vec<(i64, &'a Datum)>,
+    },
     /// Its poll succeeded. This comes before what the poll returned.
     Polled,
     /// It polls these keys from now on.
-    Take { keys: Vec<String>, is_shared: bool },
-    /// It begins anew.
+    Take {
+        keys: Vec<String>,
+        is_shared: bool,
+    },
     Restart,
 }
 

@@ -46,7 +46,6 @@ pub(super) struct Messages<'a> {
     names: OrderedMap<String, usize>,
     places: OrderedMap<(usize, &'a Datum), usize>,
     messages: Vec<Message<'a>>,
-    /// How many polls succeeded.
     pub(super) polls: usize,
     /// Whether a transaction both sends and polls.
     pub(super) mixed: bool,

@@ -57,7 +57,6 @@ pub(super) fn is_named(file: &str) -> bool {
         && [".properties", ".yml", ".yaml"].iter().any(|end| name.ends_with(end))
 }
 
-/// Adds the applications of files.
 pub(super) fn declare<'f>(
     files: impl Iterator<Item = &'f File>,
     inventory: &mut Inventory,

@@ -37,7 +37,6 @@ impl Key {
     }
 }
 
-/// The documents of a file.
 pub(in crate::configured) fn parse(text: &str) -> Result<Vec<Tree>, Refusal> {
     let is_property = |line: &str| {
         line.starts_with(char::is_alphabetic) && line.split_once('=').is_some_and(|(key, _)| !key.contains(':'))

@@ -24,7 +24,6 @@ pub(crate) struct Subset {
     pub(crate) service: String,
     /// The name under which routes know it.
     pub(crate) alias: String,
-    /// The labels of its pods.
     pub(crate) labels: Vec<(String, String)>,
 }
 

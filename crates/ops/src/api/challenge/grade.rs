@@ -17,7 +17,6 @@ const FIRST_SEED: u64 = 100_000;
 
 /// What became of an answer that keeps the rules.
 #[derive(Debug, Serialize, schemars::JsonSchema)]
-#[non_exhaustive]
 pub struct Grade {
     /// Whether it is within the budget and has passed all runs.
     pub solved: bool,
@@ -34,7 +33,6 @@ pub struct Grade {
 
 /// What an answer spends.
 #[derive(Debug, Serialize, schemars::JsonSchema)]
-#[non_exhaustive]
 pub struct Cost {
     /// The sum of the prices.
     pub spent: i64,

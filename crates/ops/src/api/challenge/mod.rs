@@ -19,7 +19,6 @@ const EVENTS: u32 = 100_000;
 /// What the file of a challenge says.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Challenge {
     /// One line.
     pub title: String,
@@ -56,7 +55,6 @@ pub struct Challenge {
 /// How hard a challenge is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Level {
     /// One idea.
     Easy,
@@ -80,7 +78,6 @@ impl Level {
 /// An answer that looks right and is not.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Wrong {
     /// Its changes to the scenario.
     pub set: Vec<String>,
@@ -91,7 +88,6 @@ pub struct Wrong {
 /// A limit on settings that cost money.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Budget {
     /// The most that an answer may spend.
     pub most: i64,
@@ -103,7 +99,6 @@ pub struct Budget {
 
 /// What a reader needs to begin.
 #[derive(Debug, Serialize, schemars::JsonSchema)]
-#[non_exhaustive]
 pub struct Brief {
     /// The scenario to edit.
     pub start: String,
@@ -128,7 +123,6 @@ pub struct Setting {
 
 /// A bound or a property in one situation.
 #[derive(Debug, Serialize, schemars::JsonSchema)]
-#[non_exhaustive]
 pub struct Goal {
     /// The variant of the scenario; empty if there is only one situation.
     pub situation: String,

@@ -12,27 +12,19 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId(pub u64);
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A client asks the server to execute something. It is sent again under the same number when no reply comes in time, so the
     /// server may receive it never, once or often, and after requests with a higher number.
     Request {
-        /// The request's number.
         id: RequestId,
         /// What is to be echoed.
         text: u64,
     },
     /// The server has executed the request with this number, now or earlier.
-    Reply {
-        /// The request's number.
-        id: RequestId,
-        /// What was echoed.
-        text: u64,
-    },
+    Reply { id: RequestId, text: u64 },
 }
 
-/// The timers of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// No reply came in time.
@@ -90,18 +82,14 @@ pub struct Memory {
     pub boots: u32,
 }
 
-/// A change of what survives.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
     /// The server executed a request. The effect and the memory of it are written together, so that no crash can come between.
     Executed {
         client: NodeId,
-        /// The request's number.
         id: RequestId,
-        /// The reply.
         text: u64,
     },
-    /// A client started.
     Boot,
 }
 

@@ -113,7 +113,6 @@ const NEVER: Span = Span::from_secs(3_600);
 /// How many delays of messages and disks a request takes.
 const STEPS: u64 = 10;
 
-/// One number after the other.
 struct Numbers {
     limit: Option<u64>,
 }

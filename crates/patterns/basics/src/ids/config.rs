@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// What a generator does while its clock is behind its last timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum OnStepBack {
     /// It uses the clock as it is.
     Ignore,
@@ -43,7 +42,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of an ids scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many clients ask for IDs.
         clients: u32 = 4, from 1, to MAX_CLIENTS, sweep [2, 4, 8];

@@ -22,7 +22,6 @@ impl fmt::Display for Id {
 
 debug_as_display!(Id);
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A client asks for an ID. A repeated request gets another one, which only leaves a gap.
@@ -31,7 +30,6 @@ pub enum Msg {
     Response(u64, Answer),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Client(client::Timer),
@@ -51,7 +49,6 @@ pub enum Answer {
     TimedOut,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// All timestamps of a generator are below this high-water mark.
@@ -60,7 +57,6 @@ pub struct Disk {
     starts: u32,
 }
 
-/// A change of a disk.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
     Mark(u64),

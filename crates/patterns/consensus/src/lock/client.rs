@@ -8,7 +8,6 @@ use super::{Bug, Config, LOST, RETRIES};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::{LocalTime, NodeId};
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Config,

@@ -7,7 +7,6 @@ use serde::Deserialize;
 /// The number of a grant, larger than all before.
 pub type Token = u64;
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A client asks for the lock, or for another lease if it holds it: the operation, and the time on its clock.
@@ -27,7 +26,6 @@ pub enum Msg {
     Rejected(Token),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Lock service: the lease is over.
@@ -61,7 +59,6 @@ pub enum Answer {
     Unknown,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// Lock service: the last token that was granted.
@@ -78,7 +75,6 @@ pub struct Disk {
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
-    /// A new grant.
     Grant(Token),
     /// A larger token was seen.
     Fence(Token),

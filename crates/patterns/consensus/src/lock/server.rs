@@ -32,7 +32,6 @@ impl LockService {
         Self { config: config.clone(), state: State::Free, counted: 0 }
     }
 
-    /// How long a lease lasts.
     pub(super) fn lease(&self) -> Span {
         self.config.lease
     }

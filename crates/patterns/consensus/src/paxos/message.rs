@@ -17,7 +17,6 @@ pub struct Proposal {
     pub(super) value: char,
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// Phase 1a: promise to accept no lower ballot.
@@ -32,7 +31,6 @@ pub enum Msg {
     Rejected(Slot, Ballot, Ballot),
 }
 
-/// The timer of a proposer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// No majority has answered in time, or the backoff is over.
@@ -53,7 +51,6 @@ pub struct Record {
     pub(super) accepted: Option<Proposal>,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk(pub(super) OrderedMap<Slot, Record>);
 

@@ -38,7 +38,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a paxos scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many proposers there are. So many values are proposed for each slot.
         clients: u32 = 3, from 1, to MAX_CLIENTS, sweep [2, 3, 5];

@@ -23,7 +23,6 @@ pub struct Key {
 /// Numbers the requests of one attempt: 0 is its `SET`, and the others are extensions.
 pub(super) type Round = u32;
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// `SET key value NX PX ttl`.
@@ -40,7 +39,6 @@ pub enum Msg {
     Replicate(u64, Option<Key>),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Server: the delay after a restart is over.

@@ -27,7 +27,6 @@ const LONG_WORK: SpanRange = SpanRange::new(Span::from_millis(50), Span::from_mi
 /// Where the lock is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Mode {
     /// On a majority of independent servers.
     Redlock,
@@ -70,7 +69,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a redlock scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many clients compete for the lock.
         clients: u32 = 3, from 1, to MAX_CLIENTS, sweep [2, 3, 5];

@@ -11,7 +11,6 @@ const HOUR: Span = Span::from_secs(3_600);
 /// What the application does to the cache when it changes a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum OnWrite {
     /// It writes the database, and then puts the new value into the cache.
     Update,
@@ -61,7 +60,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a cache scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many instances the application has: app1, app2 and so on.
         clients: u32 = 3, from 1, to MAX_CLIENTS, sweep [2, 3, 6];

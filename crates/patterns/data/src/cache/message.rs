@@ -16,42 +16,79 @@ pub(super) const ABSENT: Version = 0;
 /// The permission to fill one entry. No two have the same number.
 pub(super) type Lease = u64;
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// To the cache: look this key up.
-    Get { op: OpId, key: Key },
-    /// The cache has this entry.
-    Hit { op: OpId, version: Version },
+    Get {
+        op: OpId,
+        key: Key,
+    },
+    Hit {
+        op: OpId,
+        version: Version,
+    },
     /// It has none. With leases, only this lease can fill it.
-    Miss { op: OpId, lease: Option<Lease> },
+    Miss {
+        op: OpId,
+        lease: Option<Lease>,
+    },
     /// It has none, and another reader has the lease.
-    Wait { op: OpId },
+    Wait {
+        op: OpId,
+    },
     /// To the cache: a reader stores what it has read from the database.
-    Fill { key: Key, version: Version, lease: Option<Lease> },
+    Fill {
+        key: Key,
+        version: Version,
+        lease: Option<Lease>,
+    },
     /// To the cache: a writer stores what it has written.
-    Set { key: Key, version: Version },
+    Set {
+        key: Key,
+        version: Version,
+    },
     /// To the cache: remove this entry.
-    Delete { op: OpId, key: Key },
-    /// It is removed.
-    Deleted { op: OpId },
+    Delete {
+        op: OpId,
+        key: Key,
+    },
+    Deleted {
+        op: OpId,
+    },
     /// To the database: read a row.
-    Select { op: OpId, key: Key },
+    Select {
+        op: OpId,
+        key: Key,
+    },
     /// To the database: change a row, or insert it.
-    Update { op: OpId, key: Key },
+    Update {
+        op: OpId,
+        key: Key,
+    },
     /// The version that was read or written.
-    Row { op: OpId, version: Version },
+    Row {
+        op: OpId,
+        version: Version,
+    },
     /// To the database: which keys follow this position in the log?
-    Poll { offset: usize },
+    Poll {
+        offset: usize,
+    },
     /// These keys, up to the position `end`.
-    Changes { end: usize, keys: Vec<Key> },
+    Changes {
+        end: usize,
+        keys: Vec<Key>,
+    },
     /// To the cache: remove these entries.
-    Invalidate { end: usize, keys: Vec<Key> },
-    /// They are removed.
-    Invalidated { end: usize },
+    Invalidate {
+        end: usize,
+        keys: Vec<Key>,
+    },
+    Invalidated {
+        end: usize,
+    },
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Cache: the TTL of this entry, or its lease, is over.
@@ -96,7 +133,6 @@ pub struct Disk {
     pub(super) starts: u32,
 }
 
-/// A change of a disk.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
     Commit { op: OpId, key: Key },

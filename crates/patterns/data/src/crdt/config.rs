@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 /// The data type that clients use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Data {
     /// A number: `increment 3`, `decrement 1`, `count`.
     Counter,
@@ -26,7 +25,6 @@ pub enum Data {
 /// What replicas send to each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Replication {
     /// Their whole state.
     State,
@@ -39,7 +37,6 @@ pub enum Replication {
 /// A system whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// Akka Distributed Data, with local writes.
     Akka,

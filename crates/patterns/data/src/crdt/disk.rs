@@ -21,7 +21,6 @@ pub struct Disk {
     pub(super) journal: Vec<Arc<Change>>,
 }
 
-/// A write to the disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Record {
     Start,

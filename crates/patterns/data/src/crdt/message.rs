@@ -9,12 +9,10 @@ use faultlab_scenario::kit::client;
 use std::fmt;
 use std::sync::Arc;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A client's request, with its number.
     Request(u64, Op),
-    /// The answer to it.
     Reply(u64, Answer),
     /// Anti-entropy: the sender has these updates, and asks for all others.
     Pull(Dots),
@@ -32,7 +30,6 @@ pub enum Change {
     State(Document),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     AntiEntropy,

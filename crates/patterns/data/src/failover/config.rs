@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 /// A product whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// Redis with Sentinel: asynchronous replicas, no fencing, only snapshots on disk, a failover after 30 s.
     Sentinel,
@@ -24,7 +23,6 @@ pub enum Profile {
 /// Which servers answer reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Reads {
     /// Only the primary.
     Primary,

@@ -11,14 +11,12 @@ use faultlab_core::engine::NodeId;
 use faultlab_scenario::kit::client;
 use std::fmt;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     Call(Call),
     Stream(Stream<Values>),
     /// A client asks a monitor for the primary.
     Lookup,
-    /// The answer.
     Primary(Term),
     /// A monitor tests a server, and names the primary. This also promotes and demotes servers.
     Probe(Term),
@@ -30,7 +28,6 @@ pub enum Msg {
     Vote(u64, NodeId),
     /// The leader of this epoch asks where a server's log ends.
     Survey(u64),
-    /// The answer.
     Surveyed(u64, Position),
     /// A read that a replica may answer, if its log has reached this position.
     Read(u64, Key, Position),
@@ -40,7 +37,6 @@ pub enum Msg {
     ResponseAt(u64, Reply, Position),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Tick,
@@ -48,7 +44,6 @@ pub enum Timer {
     Save,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     pub(super) log: Log<Values>,
@@ -65,7 +60,6 @@ pub struct Disk {
     pub(super) starts: u32,
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
     Log(LogWrite<Values>),

@@ -31,7 +31,6 @@ const FRESH: Property = Property::always(
 /// A property that only some stores have, or only with some settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Guarantee {
     /// The store keeps every acknowledged write.
     #[serde(alias = "no-update-is-lost")]

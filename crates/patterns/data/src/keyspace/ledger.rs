@@ -15,11 +15,9 @@ use faultlab_history::history::{Datum, History, Operation};
 
 /// What became of the operations of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Tally {
     /// How many writes were acknowledged.
     pub acknowledged: u64,
-    /// How many reads were answered.
     pub reads: u64,
     /// The stale reads, by their place among the operations of the history.
     pub stale: Vec<usize>,

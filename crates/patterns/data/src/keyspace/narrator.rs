@@ -13,7 +13,6 @@ use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 pub(crate) const CLIENTS: &str = "What the clients were told";
 
-/// An operation that has succeeded.
 pub(crate) struct Success {
     pub(crate) client: NodeId,
     pub(crate) op: Op,

@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 /// The relative frequency of each kind of operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Mix {
     /// Reads.
     pub read: u32,
@@ -36,7 +35,6 @@ impl Mix {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a key-value store.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many clients there are.
         clients: u32 = 3, to MAX_CLIENTS, sweep [2, 3, 5];

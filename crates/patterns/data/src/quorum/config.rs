@@ -13,7 +13,6 @@ const MOST_JOINS: usize = 100;
 /// What becomes of two writes of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Conflicts {
     /// The last writer wins, by its timestamp.
     Timestamps,
@@ -26,7 +25,6 @@ pub enum Conflicts {
 /// Whose clock gives a write its timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Timestamps {
     /// The client's. A repeated request keeps its timestamp.
     Client,
@@ -37,7 +35,6 @@ pub enum Timestamps {
 /// What a read does about replicas that are out of date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ReadRepair {
     /// Nothing.
     Off,
@@ -50,7 +47,6 @@ pub enum ReadRepair {
 /// A server that joins the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Join {
     /// How long after its start it begins, if the server before it has joined.
     pub at: Span,

@@ -13,26 +13,43 @@ use std::fmt;
 /// Keys with their objects.
 pub(super) type Batch = Vec<(Key, Object)>;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// Client to coordinator: read the key, or write this object.
-    Request { number: u64, key: Key, write: Option<Object> },
+    Request {
+        number: u64,
+        key: Key,
+        write: Option<Object>,
+    },
     /// The answer. `life` counts the starts of the coordinator.
-    Reply { number: u64, life: u32, reply: Reply },
+    Reply {
+        number: u64,
+        life: u32,
+        reply: Reply,
+    },
     /// Coordinator to replica: what do you have?
-    Read { round: u64, key: Key },
-    /// The answer.
-    Found { round: u64, object: Object },
+    Read {
+        round: u64,
+        key: Key,
+    },
+    Found {
+        round: u64,
+        object: Object,
+    },
     /// Coordinator to replica: merge this. A receiver that is not `home` keeps it as a hint.
-    Write { round: u64, key: Key, object: Object, home: NodeId },
-    /// The answer.
-    Stored { round: u64 },
+    Write {
+        round: u64,
+        key: Key,
+        object: Object,
+        home: NodeId,
+    },
+    Stored {
+        round: u64,
+    },
     /// Read repair in the background. It has no answer.
     Repair(Key, Object),
     /// Hints for the receiver.
     Handoff(Batch),
-    /// These hints are stored.
     HandedOff(Batch),
     /// Anti-entropy: hashes of the sender's trees.
     Hashes(Vec<(Branch, u64)>),
@@ -42,7 +59,6 @@ pub enum Msg {
     Transfer(Batch),
     /// A probe for a silent server.
     Ping,
-    /// The answer.
     Pong,
     /// Coordinator to replica: all replicas have this tombstone.
     Reap(Key, Object),
@@ -52,7 +68,6 @@ pub enum Msg {
     RingKnown(Version),
     /// A joining server asks for the keys that it takes over.
     Fetch(Version),
-    /// The answer.
     Stream(Version, Batch),
 }
 
@@ -65,7 +80,6 @@ pub enum Reply {
     Unavailable,
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Coordinator: the replicas of this round have had their time.

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// A system whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// Amazon's Dynamo, as its paper of 2007 describes it.
     Dynamo,

@@ -30,10 +30,8 @@ pub struct Position {
 pub trait Contents: Data + Default + Sync {
     type Change: Data + Sync + From<Op>;
 
-    /// Makes a change.
     fn apply(&mut self, change: &Self::Change);
 
-    /// The value of a key.
     fn value(&self, key: Key) -> Option<Value>;
 
     /// The write of a client that a change carries out.
@@ -78,7 +76,6 @@ pub struct Log<C: Contents> {
     pub(crate) backlog: VecDeque<Entry<C>>,
 }
 
-/// A change of a log.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LogWrite<C: Contents> {
     /// One more entry.

@@ -11,7 +11,6 @@ use std::sync::Arc;
 pub enum Stream<C: Contents> {
     /// Where the primary's log ends, and its last entries. A heartbeat has none.
     Entries(Position, Vec<Entry<C>>),
-    /// All data of the primary.
     FullCopy(Arc<Log<C>>),
     /// The replica has what it was sent. Its log ends here.
     Ack(Position),
@@ -24,14 +23,12 @@ pub enum Stream<C: Contents> {
 pub enum Call {
     /// An operation. After [`Reply::Ask`] it names the migration.
     Request(u64, Op, Option<u32>),
-    /// What became of it.
     Response(u64, Reply),
 }
 
 /// What a server answers. It has executed the request only in the first case.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Reply {
-    /// The result.
     Done(Answer),
     /// This server is responsible for the key.
     Moved(NodeId),

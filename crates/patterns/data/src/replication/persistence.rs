@@ -19,7 +19,6 @@ const LOOK_EVERY: Span = Span::from_secs(1);
 /// When the data of a server reaches its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Persistence {
     /// Never. A server that restarts is empty.
     None,
@@ -41,7 +40,6 @@ impl Persistence {
 /// A rule for snapshots, as in a `save` line of Redis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct SavePoint {
     /// The last snapshot is at least this old.
     pub after: Span,
@@ -106,7 +104,6 @@ pub(crate) fn load<P: Replicated>(persistence: Persistence, term: Term, ctx: &mu
     ctx.write(P::write_file(FileWrite::Load(marker)));
 }
 
-/// Decides when a server saves.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Saver {
     points: Vec<SavePoint>,

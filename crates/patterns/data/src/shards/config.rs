@@ -17,7 +17,6 @@ pub(super) const REPLICA_PING_PERIOD: Span = Span::from_secs(10);
 /// A product whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// Redis Cluster: a node timeout of 15 s, an election after 0.5 to 1 s, and only snapshots on disk.
     Redis,
@@ -26,7 +25,6 @@ pub enum Profile {
 /// Slots that an operator moves to another shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Reshard {
     /// When the move begins, if the moves before it have ended.
     pub at: Span,

@@ -95,7 +95,6 @@ pub struct Disk {
     pub(super) starts: u32,
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
     Log(LogWrite<Dataset>),

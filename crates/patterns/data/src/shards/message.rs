@@ -54,7 +54,6 @@ pub enum Msg {
     Raft(Message<Map>),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     Tick,

@@ -50,7 +50,6 @@ pub(super) struct Slots {
     replicas: Replicas,
     /// The latest layout that a server has confirmed, and the latest primaries that the controllers have chosen.
     map: Map,
-    /// The controllers that lead.
     leaders: OrderedSet<NodeId>,
     once: Once,
 }

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// A system whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// Consul within a data centre: `DefaultLANConfig` in memberlist's `config.go`, and a catalog.
     Consul,
@@ -27,7 +26,6 @@ pub enum Profile {
 /// How a member notices that another one has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Detector {
     /// It probes one member in each interval, directly and then through others.
     Swim,
@@ -42,7 +40,6 @@ pub enum Detector {
 /// Which member is probed next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ProbeOrder {
     /// Every member once, in a new random order for each pass.
     RoundRobin,
@@ -53,7 +50,6 @@ pub enum ProbeOrder {
 /// What a member does in a round of gossip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Dissemination {
     /// It sends its rumours, if it has any.
     Push,
@@ -66,7 +62,6 @@ pub enum Dissemination {
 /// How members elect the highest member of their view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Election {
     /// A member wins if no higher member objects.
     Bully,

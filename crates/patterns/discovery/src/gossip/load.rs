@@ -10,7 +10,6 @@ use faultlab_scenario::Pace;
 
 faultlab_scenario::settings! {
     /// `[workload]` of a gossip scenario. Members are busy without it.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many random commands the operator gives: "join n6", "leave n4", "kill n5" or "tag n3=7". Seeds only get tags.
         commands: u32 = 0, sweep [0, 4, 10];

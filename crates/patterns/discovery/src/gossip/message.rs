@@ -5,7 +5,6 @@ use faultlab_core::actor::{Durable, OpId, Protocol};
 use faultlab_core::engine::NodeId;
 use std::fmt;
 
-/// News about a member.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Rumour {
     pub(super) about: NodeId,
@@ -32,7 +31,6 @@ pub struct Probe {
     pub(super) number: u32,
 }
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Msg {
@@ -40,11 +38,9 @@ pub enum Msg {
     Ping(Probe, Vec<Rumour>),
     /// Asks a helper to ping the target.
     PingRequest(Probe, Vec<Rumour>),
-    /// The target has answered.
     Ack(Probe, Vec<Rumour>),
     /// The helper has no answer either.
     Nack(Probe),
-    /// The sender is alive.
     Heartbeat(Vec<Rumour>),
     /// Rumours, unasked or as the answer to a pull.
     Push(Vec<Rumour>),
@@ -54,7 +50,6 @@ pub enum Msg {
     Known(Vec<Rumour>),
     /// The sender's whole view. It asks for the receiver's.
     Sync(View),
-    /// The answer.
     SyncReply(View),
     /// The sender's tag, for the catalog.
     Report(u16),
@@ -72,10 +67,8 @@ pub enum Msg {
     Done(OpId),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    /// The protocol period is over.
     Period,
     /// The target of the probe has not answered directly.
     Indirect,

@@ -6,7 +6,6 @@ use faultlab_consensus::raft::disk::{RaftDisk, RaftWrite};
 use faultlab_core::actor::Durable;
 use std::collections::BTreeMap;
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Disk {
     /// How often the node has started.
@@ -17,7 +16,6 @@ pub struct Disk {
     pub zone: Zone,
 }
 
-/// What a zone keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Zone {
     pub plans: BTreeMap<Version, Plan>,
@@ -25,10 +23,8 @@ pub struct Zone {
     pub records: BTreeMap<u32, Version>,
 }
 
-/// A change of what survives.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
-    /// A node starts.
     Boot,
     /// A registry's core writes.
     Raft(RaftWrite<Catalog>),

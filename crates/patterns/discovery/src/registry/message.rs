@@ -14,7 +14,6 @@ use std::str::FromStr;
 /// A list of who offers a service; the second says whether checks let it take calls.
 pub type Listed = Vec<(Occupant, bool)>;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// Between registries that share a log.
@@ -28,14 +27,12 @@ pub enum Msg {
         /// Whom it is about.
         occupant: Occupant,
         service: Service,
-        /// What is asked for.
         wish: Request,
     },
     /// A registry answers `Ask`.
     Told {
         /// The number of the message that it answers.
         nonce: u32,
-        /// The result of the request.
         answer: Told,
     },
     /// From a client: who offers this service?
@@ -132,21 +129,15 @@ pub enum Msg {
         /// Whom it is about.
         occupant: Occupant,
         service: Service,
-        /// What it asked for.
         wish: Request,
     },
     /// A peer answers the copy of a renewal: it does not know the instance, and wants a copy of its registration.
-    Unheard {
-        /// The instance.
-        occupant: Occupant,
-        service: Service,
-    },
+    Unheard { occupant: Occupant, service: Service },
     /// A registry that starts asks a peer for all that it knows.
     Sync {
         /// The number of the attempt.
         query: u32,
     },
-    /// A peer answers `Sync`.
     Synced {
         /// The attempt.
         query: u32,
@@ -157,7 +148,6 @@ pub enum Msg {
     Call {
         /// The number of the call.
         serial: u32,
-        /// Which service it wants.
         service: Service,
     },
     /// The answer to `Call`.
@@ -176,7 +166,6 @@ pub enum Msg {
         /// Whether it may take calls; otherwise, whether it lives.
         readiness: bool,
     },
-    /// The answer to `Probe`.
     Probed {
         /// The probe.
         nonce: u32,
@@ -193,11 +182,7 @@ pub enum Msg {
     },
     /// The answer to `Restart`: who lives at this address now. A checker that waited for the newcomer to answer a probe would never have
     /// it restarted if it hangs from the beginning.
-    Restarted {
-        /// The instance.
-        occupant: Occupant,
-        service: Service,
-    },
+    Restarted { occupant: Occupant, service: Service },
     /// An instance asks a backend that it needs whether it is there.
     Depend {
         /// The probe that wants to know.
@@ -215,17 +200,13 @@ pub enum Msg {
 /// What an instance or a checker asks of a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Request {
-    /// To be listed.
     Register,
-    /// To stay listed.
     Renew,
-    /// To be listed no longer.
     Deregister,
     /// That the instance takes calls, or does not.
     Check(bool),
 }
 
-/// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Told {
     /// It is so.
@@ -238,7 +219,6 @@ pub enum Told {
     Elsewhere(Option<NodeId>),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// On a registry: its core's.

@@ -51,7 +51,6 @@ impl Client {
         self.job
     }
 
-    /// Whether it trains just now.
     pub fn is_training(&self) -> bool {
         matches!(self.work, Work::Training(_))
     }

@@ -117,7 +117,6 @@ faultlab_scenario::settings! {
 /// How updates are combined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Rule {
     /// FedAvg: the mean, weighted by rows.
     Mean,
@@ -130,7 +129,6 @@ pub enum Rule {
 /// Whether the server sees single updates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Secure {
     /// It does.
     Off,
@@ -143,7 +141,6 @@ pub enum Secure {
 /// How features are scaled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Scale {
     /// Each to a mean of 0 and a variance of 1 over the training rows.
     Standard,
@@ -156,7 +153,6 @@ pub enum Scale {
 /// How rows are dealt to clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Split {
     /// In turn.
     Even,

@@ -32,7 +32,6 @@ impl fmt::Debug for Member {
 
 /// One of the two secrets of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Secret {
     /// It gives the masks that the client has with all others.
     Key(NodeId),

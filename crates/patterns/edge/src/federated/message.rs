@@ -12,7 +12,6 @@ pub const SERVER: NodeId = NodeId(0);
 
 /// Names a piece of work. Later jobs are greater, also after a restart of the server.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Job {
     /// The round whose model it starts from.
     pub round: u64,
@@ -28,7 +27,6 @@ impl fmt::Debug for Job {
 
 /// What a client has learned.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Change {
     /// Its model less the one that it was sent.
     Plain(Vector),
@@ -51,16 +49,13 @@ pub enum Msg {
         model: Vector,
         /// Secure aggregation: the clients that mask their updates with each other.
         cohort: Arc<[Member]>,
-        /// The size on the wire.
         bytes: u32,
     },
-    /// The client's result.
     Update {
         job: Job,
         /// What it has learned.
         change: Change,
         rows: u32,
-        /// The size on the wire.
         bytes: u32,
     },
     /// The server asks whether a client still trains. That costs less than sending the model again.
@@ -86,9 +81,7 @@ impl Msg {
     }
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// Server: the round has waited long enough.
     Deadline,
@@ -96,13 +89,11 @@ pub enum Timer {
     Expire(NodeId),
     /// Server: ask those that have not answered.
     Retry,
-    /// Client: training is done.
     Trained,
 }
 
 /// What the server keeps on its disk. It writes one before each round.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Checkpoint {
     /// The round that begins. Discarded rounds and restarts count too.
     pub round: u64,

@@ -20,7 +20,6 @@ pub struct Broker {
 /// A client, as the broker knows it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Peer {
-    /// Its latest attempt to connect.
     attempt: u64,
     connection: Option<Connection>,
 }

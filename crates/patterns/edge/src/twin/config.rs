@@ -93,7 +93,6 @@ faultlab_scenario::settings! {
 /// The distribution of the plant's noise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Noise {
     /// Gaussian.
     Normal,
@@ -104,7 +103,6 @@ pub enum Noise {
 /// An end of the gateway's buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum End {
     /// The reading that came first.
     Oldest,
@@ -115,7 +113,6 @@ pub enum End {
 /// When the broker saves its sessions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Persistence {
     /// Never.
     Off,

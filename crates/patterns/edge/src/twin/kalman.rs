@@ -6,7 +6,6 @@ use faultlab_scenario::kit::Real;
 
 /// What the twin believes at the step of its newest reading.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Estimate {
     pub reading: Reading,
     /// The expected temperature.

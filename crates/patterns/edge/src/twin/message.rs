@@ -9,15 +9,12 @@ use serde::Deserialize;
 
 /// The cloud service with the shadows and the twin.
 pub const SHADOW: NodeId = NodeId(0);
-/// The MQTT broker.
 pub const BROKER: NodeId = NodeId(1);
-/// The gateway of the site.
 pub const GATEWAY: NodeId = NodeId(2);
 
 /// The number of a device, from 1.
 pub type DeviceId = u32;
 
-/// The node of a device.
 pub fn node_of(device: DeviceId) -> NodeId {
     NodeId(GATEWAY.0 + device)
 }
@@ -28,11 +25,8 @@ pub const INITIAL: i32 = 20;
 /// A device and a step of the plant. It also serves as MQTT's packet identifier.
 pub type ReadingId = (DeviceId, u64);
 
-/// A measurement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Reading {
-    /// The device that measured it.
     pub device: DeviceId,
     /// The step of the plant.
     pub step: u64,
@@ -71,12 +65,10 @@ impl Default for State {
 
 /// What the app wants of a device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Desired {
     pub setpoint: i32,
     /// The reported revision at the time of the request.
     pub based_on: u64,
-    /// The request.
     pub op: OpId,
 }
 
@@ -108,9 +100,7 @@ impl Document {
 
 /// From the gateway to the shadow service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Request {
-    /// Asks for the whole shadow.
     Get,
     /// Reports the state of the device.
     Update(State),
@@ -118,7 +108,6 @@ pub enum Request {
 
 /// From the shadow service to the gateway.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Response {
     /// The whole shadow: after `Get`, a deletion, or a new connection of the service.
     Document(Document),
@@ -156,7 +145,6 @@ pub enum Answer {
     Unknown,
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Msg {
@@ -170,7 +158,6 @@ pub enum Msg {
     Poll,
     /// The same, and the device takes this value first if it still has this revision.
     Set(Desired, u64),
-    /// The state of a device.
     Status(State),
     /// An operation of the user. A change by hand passes through the plant, so no fault of the network affects it.
     Do(OpId, Op),
@@ -179,9 +166,7 @@ pub enum Msg {
     Connect(u64),
     /// From the broker: the attempt, and the number of the new connection.
     Connack(u64, u64),
-    /// A packet on a connection.
     Segment {
-        /// The number of the connection.
         connection: u64,
         /// How many packets the sender has sent before this one.
         number: u64,
@@ -194,9 +179,7 @@ pub enum Msg {
     Reset(u64),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// Plant: take a step.
     Step,
@@ -214,9 +197,7 @@ pub enum Timer {
     GiveUp(OpId),
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Disk {
     /// Gateway, broker and shadow service: the MQTT session.
     pub store: Store,
@@ -235,9 +216,7 @@ impl Disk {
     }
 }
 
-/// A change of a disk.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Write {
     /// One change of the session.
     Session(Change),

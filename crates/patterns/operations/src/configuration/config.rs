@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// How instances learn of changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Follow {
     /// They ask every `poll_every`.
     Poll,

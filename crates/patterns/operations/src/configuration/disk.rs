@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 /// The disk of any node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Disk {
     /// How often the node has started. Operators number their requests by it, and the first server its rounds of probes.
     pub starts: u32,
@@ -20,13 +19,9 @@ pub struct Disk {
     pub file: Option<Arc<Release>>,
 }
 
-/// A change of it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Write {
-    /// The node starts.
     Start,
-    /// A revision is released.
     Release {
         /// The revision.
         release: Arc<Release>,
@@ -39,7 +34,6 @@ pub enum Write {
     },
     /// This revision has reached another stage.
     Stage(Version, u32),
-    /// A request is refused.
     Refuse(NodeId, u64),
     /// The settings prove good.
     File(Arc<Release>),

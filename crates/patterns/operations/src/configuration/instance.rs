@@ -17,7 +17,6 @@ use std::sync::Arc;
 /// How long the parts of an instance take to refresh one after the other: see [`Bug::AppliesInSteps`].
 const STEP: Span = Span::from_millis(50);
 
-/// An instance's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
     config: Arc<Config>,

@@ -14,7 +14,6 @@ pub const FIRST: NodeId = NodeId(0);
 
 /// What an operator is asked to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Deserialize)]
-#[non_exhaustive]
 pub enum Change {
     /// To release new values of this quality.
     Publish(Quality),
@@ -47,7 +46,6 @@ impl Answer {
     }
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Msg {
@@ -79,7 +77,6 @@ pub enum Msg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// Server: ask for a newer book.
     Copy,

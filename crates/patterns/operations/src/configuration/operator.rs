@@ -7,7 +7,6 @@ use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
 use faultlab_scenario::kit::client::{Event, Policy, Requests, numbers_after};
 
-/// An operator's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operator {
     requests: Requests<Msg>,

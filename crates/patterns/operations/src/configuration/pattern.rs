@@ -24,7 +24,6 @@ use std::sync::Arc;
 
 faultlab_scenario::settings! {
     /// `[workload]` of a configuration scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many operators change settings.
         clients: u32 = 1, to MAX_CLIENTS;
@@ -254,6 +253,5 @@ impl Pattern for Configuration {
 }
 
 impl Follow {
-    /// All ways.
     pub(crate) const ALL: [Self; 4] = [Self::Poll, Self::LongPoll, Self::Blocking, Self::Watch];
 }

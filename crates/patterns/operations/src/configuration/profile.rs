@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 /// A system whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// etcd, watched as Kubernetes' API server does.
     Etcd,

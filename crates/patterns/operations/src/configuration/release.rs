@@ -73,9 +73,7 @@ impl fmt::Debug for Value {
 
 /// A revision: its number, and the value of every setting.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Release {
-    /// Its number.
     pub version: Version,
     /// One value for each setting.
     pub values: Vec<Value>,
@@ -159,7 +157,6 @@ impl Book {
         self.stage = stage;
     }
 
-    /// The newest revision.
     pub fn latest(&self) -> &Arc<Release> {
         self.releases.last().expect("a book is never empty")
     }

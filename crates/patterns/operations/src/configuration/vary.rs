@@ -45,7 +45,6 @@ pub(super) fn settings(config: &mut Config, class: Class, rng: &mut Stream) {
     config.pull_every = (rng.below(8) == 0).then(|| millis(300));
 }
 
-/// Draws another load.
 pub(super) fn load(load: &mut Load, rng: &mut Stream) {
     load.clients = rng.one_of(&[1, 1, 2]);
     load.pace = Pace::closed(Span::ZERO..=Span::from_millis(rng.one_of(&[100, 500, 1_500, 4_000])));

@@ -23,7 +23,6 @@ impl ApiServer {
         Self { config: config.clone(), informer, feed: Feed::default() }
     }
 
-    /// The copy that it serves.
     pub fn informer(&self) -> &Informer {
         &self.informer
     }

@@ -9,13 +9,11 @@ use std::collections::VecDeque;
 /// A change of one object.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Event {
-    /// Its number.
     pub revision: Revision,
     /// Who asked for it.
     pub by: Ticket,
     /// The object after the change, or before if it is gone.
     pub object: Object,
-    /// Whether the object is gone.
     pub gone: bool,
 }
 

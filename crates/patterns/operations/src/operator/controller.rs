@@ -61,7 +61,6 @@ impl Operator {
         self.elector.leads(now, &self.config)
     }
 
-    /// Its copy of the objects.
     pub fn informer(&self) -> &Informer {
         &self.informer
     }

@@ -30,7 +30,6 @@ pub struct Elector {
 }
 
 impl Elector {
-    /// The operator starts.
     pub fn start(&mut self, config: &Config, ctx: &mut Context<Msg>) {
         ctx.arm(Timer::Elect, config.renew_every().min(config.timeout));
     }
@@ -86,7 +85,6 @@ impl Elector {
         self.asked.is_some_and(|(number, _)| number == by.number)
     }
 
-    /// The lease was read.
     pub fn on_list(&mut self, objects: &[Object], config: &Config, informer: &mut Informer, ctx: &mut Context<Msg>) {
         self.asked = None;
         let now = ctx.steady();

@@ -51,7 +51,6 @@ impl Host {
         self.processes.values().filter_map(|process| process.key.cluster().zip(process.key.slot()))
     }
 
-    /// Its copy of its members.
     pub(super) fn informer(&self) -> &Informer {
         &self.informer
     }

@@ -33,7 +33,6 @@ pub struct Informer {
     failures: u32,
     /// The number of the last request of this node.
     number: u64,
-    /// The copy.
     pub catalog: Catalog,
 }
 
@@ -158,7 +157,6 @@ impl Informer {
         Some(changed)
     }
 
-    /// Changes have come.
     pub fn on_events(
         &mut self,
         from: NodeId,

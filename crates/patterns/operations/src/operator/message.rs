@@ -14,16 +14,12 @@ pub struct Ticket {
     pub node: NodeId,
     /// The operation of a user; 0 for operators and hosts.
     pub op: u64,
-    /// The number of the request.
     pub number: u64,
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
-    /// Which objects are there?
     List {
-        /// The request.
         by: Ticket,
         /// Which ones.
         interest: Interest,
@@ -33,12 +29,7 @@ pub enum Msg {
         least: Revision,
     },
     /// These are there.
-    Listed {
-        /// The request.
-        by: Ticket,
-        revision: Revision,
-        objects: Vec<Object>,
-    },
+    Listed { by: Ticket, revision: Revision, objects: Vec<Object> },
     /// Tell me each change from here on.
     Watch {
         /// The last change that the sender knows.
@@ -54,21 +45,13 @@ pub enum Msg {
         after: Revision,
         /// Then it knows everything up to here.
         upto: Revision,
-        /// The changes.
         events: Vec<Event>,
     },
     /// The changes after that revision are forgotten: list again.
     TooOld,
     /// Change an object.
-    Write {
-        /// The request.
-        by: Ticket,
-        /// The change.
-        write: Write,
-    },
-    /// What became of it.
+    Write { by: Ticket, write: Write },
     Wrote {
-        /// The request.
         by: Ticket,
         /// The revision that it made, or why it was refused.
         result: Result<Revision, Refusal>,
@@ -88,7 +71,6 @@ pub enum Write {
     Remove(Key, Uid),
 }
 
-/// Why a change was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Refusal {
     /// There is an object with this name.
@@ -101,7 +83,6 @@ pub enum Refusal {
     Forbidden,
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Every node with a copy: no list has come, or the watch is silent.
@@ -193,14 +174,12 @@ pub struct Disk {
     pub starts: u32,
 }
 
-/// A change of the disk.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
     /// An object changes. So many changes are remembered for watches.
     Commit(Event, usize),
     /// A request of a user was refused.
     Refused(Ticket),
-    /// The node starts.
     Start,
 }
 

@@ -41,7 +41,6 @@ impl Key {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Object {
-    /// Its name.
     pub key: Key,
     /// Which object of this name it is.
     pub uid: Uid,
@@ -51,7 +50,6 @@ pub struct Object {
     pub owner: Uid,
     /// Whether it is to go, as soon as nothing holds it any more.
     pub deleting: bool,
-    /// What it says.
     pub body: Body,
 }
 
@@ -100,10 +98,8 @@ pub struct Lease {
     pub renewals: u64,
 }
 
-/// A member of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Member {
-    /// The host that runs it.
     pub host: NodeId,
     /// The release that it runs.
     pub release: u32,

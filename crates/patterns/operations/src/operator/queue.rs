@@ -65,7 +65,6 @@ impl Queue {
         own.max(if wanting > BUCKET { wanting - BUCKET } else { Span::ZERO })
     }
 
-    /// How many clusters wait.
     pub fn waiting(&self) -> usize {
         self.ready.len()
     }

@@ -11,7 +11,6 @@ use super::{Bug, Config, RETRIES};
 use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
 
-/// A user's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct User {
     config: Config,

@@ -11,7 +11,6 @@ const FLIGHT: Span = Span::from_micros(5);
 /// What the two ends do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Mode {
     /// They share entangled pairs through a chain of repeaters.
     Chain,

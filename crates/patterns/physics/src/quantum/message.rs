@@ -44,7 +44,6 @@ impl fmt::Debug for LinkPair {
 /// A node's memories for one link. Link `i` has port `2i` at its left end, and port `2i + 1` at its right end.
 pub type Port = usize;
 
-/// A successful attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Herald {
     pub(super) link: usize,
@@ -116,7 +115,6 @@ pub enum Msg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// An attempt succeeds on this link, for this memory.
     Success(usize, usize),

@@ -14,7 +14,6 @@ const MOST_SYNAPSES: u64 = 100_000_000;
 /// How cores keep in step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Synchronisation {
     /// After each synaptic delay, every core waits for all others.
     Barrier,

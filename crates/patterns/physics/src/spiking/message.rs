@@ -35,7 +35,6 @@ pub enum Msg {
 }
 
 impl Msg {
-    /// How many spikes it carries.
     pub(super) fn spikes(&self) -> u64 {
         match self {
             Self::Spikes { fired, .. } => fired.0.len() as u64,
@@ -46,7 +45,6 @@ impl Msg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// A core computes its next step.
     Step,

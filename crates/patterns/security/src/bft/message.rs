@@ -47,7 +47,6 @@ pub type Slot = (Height, Round, Step);
 
 /// A proposal or a vote.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Statement {
     pub height: Height,
     pub round: Round,
@@ -78,9 +77,7 @@ impl fmt::Debug for Statement {
 
 /// The proof that a block is committed: a quorum of precommits from one round.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Certificate {
-    /// The block's height.
     pub height: Height,
     /// The round of the precommits.
     pub round: Round,
@@ -95,7 +92,6 @@ impl fmt::Debug for Certificate {
     }
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Msg {
@@ -111,9 +107,7 @@ pub enum Msg {
     Signature(Signed<Statement>),
 }
 
-/// The timers of a validator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// No acceptable proposal came.
     Propose,
@@ -129,15 +123,12 @@ pub enum Timer {
 
 /// A block, and the round in which it had a quorum of prevotes. Tendermint calls such a quorum a polka.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Polka {
     pub round: Round,
     pub block: Block,
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Disk {
     /// The committed blocks.
     pub chain: Vec<Certificate>,
@@ -149,9 +140,7 @@ pub struct Disk {
     pub lock: Option<Polka>,
 }
 
-/// A change of the disk.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Change {
     /// A statement has arrived.
     Log(Signed<Statement>),
@@ -159,12 +148,10 @@ pub enum Change {
     Sign(Signed<Statement>),
     /// A remote signer has signed one. It keeps neither a log nor a lock.
     SignRemotely(Signed<Statement>),
-    /// A block is committed.
     Commit(Certificate),
 }
 
 impl Change {
-    /// The statement that it stores.
     pub fn statement(&self) -> Option<&Signed<Statement>> {
         match self {
             Self::Log(signed) | Self::Sign(signed) | Self::SignRemotely(signed) => Some(signed),

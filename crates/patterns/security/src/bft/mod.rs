@@ -40,7 +40,6 @@ const MILLISECOND: Span = Span::from_millis(1);
 /// How a validator's second node signs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Standby {
     /// It has a copy of the key.
     CopiedKey,

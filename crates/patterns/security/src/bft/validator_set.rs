@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 /// How a validator behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Conduct {
     /// One node follows the protocol.
     Correct,

@@ -15,7 +15,6 @@ pub const FIRST_WORK: Work = 1_000_000;
 
 /// Who gets the coins of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Payee {
     /// The merchant: this is a payment.
     Merchant,
@@ -25,10 +24,8 @@ pub enum Payee {
 
 /// Spends two coins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Transaction {
     pub inputs: [Coin; 2],
-    /// Who gets them.
     pub payee: Payee,
 }
 
@@ -85,13 +82,9 @@ impl fmt::Display for BlockId {
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Block {
-    /// Its name.
     pub id: BlockId,
-    /// The block that it extends.
     pub parent: BlockId,
-    /// Who found it.
     pub miner: NodeId,
     /// When, by the miner's clock.
     pub time: LocalTime,
@@ -132,7 +125,6 @@ impl fmt::Debug for Block {
     }
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Msg {
@@ -142,7 +134,6 @@ pub enum Msg {
     Get(BlockId, Locator),
     /// The blocks, oldest first, and their size on the wire.
     Blocks(Vec<Arc<Block>>, u32),
-    /// A transaction for the pool.
     Transaction(Transaction),
 }
 
@@ -156,25 +147,18 @@ impl fmt::Debug for Locator {
     }
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
-    /// A miner finds a block.
     Found,
     /// The tip has not changed for a block interval. A peer may have missed it.
     Repeat,
-    /// A customer pays.
     Pay,
 }
 
-/// What a node stores.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Record {
     /// A block whose parent it has, valid or not.
     Block(Arc<Block>),
-    /// A transaction for its pool.
     Transaction(Transaction),
     /// It has used the coins of one more payment.
     Paid,
@@ -182,11 +166,8 @@ pub enum Record {
     Accepted(Transaction),
 }
 
-/// What survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Disk {
-    /// All records, in their order.
     pub records: Vec<Record>,
     /// How many payments the node has made.
     pub payments: u32,

@@ -35,7 +35,6 @@ const MILLISECOND: Span = Span::from_millis(1);
 /// What the attacker does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Attack {
     /// It pays the merchant, and mines a secret chain in which it keeps the coins.
     DoubleSpend,
@@ -92,7 +91,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a chain scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// The mean time between two payments of honest customers, and between two races of an attacker.
         payment_every: Span = Span::from_secs(1_200), from MILLISECOND;

@@ -16,7 +16,6 @@ pub const fn proxy(number: u32) -> NodeId {
 
 /// A root's own certificate, or one that a root has signed for a proxy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Certificate {
     /// The number of the root, from 1.
     pub root: u32,
@@ -30,16 +29,13 @@ pub struct Certificate {
 
 /// The roots that shall be trusted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Roots {
     /// Grows with each change.
     pub version: u32,
-    /// Their certificates, oldest first.
     pub certificates: Vec<Certificate>,
 }
 
 impl Roots {
-    /// The root with this number.
     pub fn get(&self, root: u32) -> Option<&Certificate> {
         self.certificates.iter().find(|certificate| certificate.root == root)
     }
@@ -47,7 +43,6 @@ impl Roots {
 
 /// What the control plane pushes to every proxy.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct Bundle {
     /// Grows with each push.
     pub version: u32,
@@ -58,7 +53,6 @@ pub struct Bundle {
 
 /// Why a proxy opens no connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Refusal {
     /// One side has no certificate yet.
     NoCertificate,
@@ -67,17 +61,14 @@ pub enum Refusal {
     /// The certificate or its root has expired.
     Expired,
     NotYetValid,
-    /// The policy forbids the call.
     Denied,
 }
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Msg {
     /// A proxy asks the authority for a certificate.
     Sign,
-    /// The certificate.
     Issued(Certificate),
     /// The authority asks the control plane to distribute these roots.
     Distribute(Roots),
@@ -95,15 +86,12 @@ pub enum Msg {
     Refused(OpId, Refusal),
     /// A call on an open connection.
     Request(OpId),
-    /// Its answer.
     Response(OpId),
     /// The callee has closed the connection, or forgotten it.
     Reset(OpId),
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Timer {
     /// Authority: a root is due to be made or retired.
     Rotate,
@@ -137,7 +125,6 @@ pub enum Answer {
 
 /// What survives a crash. A proxy keeps its key and its certificate in memory only.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Disk {
     /// Authority: its roots.
     pub roots: Roots,
@@ -153,17 +140,14 @@ pub struct Disk {
 
 /// A change of the field with the same name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Change {
     /// A root was made or retired.
     Roots(Roots),
     /// Another root signs from now on.
     Signing(Certificate, LocalTime),
-    /// A newer bundle.
     Bundle(Bundle),
     /// The first start.
     Installed(LocalTime),
-    /// A permission was withdrawn.
     Withdrawn(NodeId),
 }
 

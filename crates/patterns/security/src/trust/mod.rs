@@ -35,7 +35,6 @@ const CENTURY: Span = DAY.times(36_500);
 /// How the authority replaces its root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Rotation {
     /// It does not.
     Never,
@@ -87,7 +86,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a trust scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// When a proxy calls another one, chosen at random: { think = "1m..5m" } after each call, or at a fixed { rate = "2/s" }.
         pace: Pace = Pace::closed(Span::from_secs(1)..=Span::from_secs(5));

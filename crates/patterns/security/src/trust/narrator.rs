@@ -28,7 +28,6 @@ struct Seen {
     expired: Option<Certificate>,
     /// Why it was refused and whether that call had permission, until it is next accepted.
     refusal: Option<(Refusal, bool)>,
-    /// How its last call ended.
     answer: Option<Answer>,
     is_wrongly_accepted: bool,
     /// Whether it knew of the withdrawal when it last served a caller without permission.

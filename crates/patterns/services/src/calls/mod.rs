@@ -86,10 +86,8 @@ struct Open {
     cancelled: Option<Cancelled>,
 }
 
-/// All calls of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Calls<T> {
-    /// The services that it calls.
     pub routes: Vec<Route>,
     calls: Slab<Call<T>>,
     attempts: Slab<Open>,

@@ -14,7 +14,6 @@ use faultlab_core::engine::{LocalTime, Span};
 use faultlab_policy::calling::Deadlines;
 use std::collections::VecDeque;
 
-/// The connections of a route.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Pool {
     rules: Rules,

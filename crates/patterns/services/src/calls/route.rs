@@ -19,7 +19,6 @@ use std::collections::BTreeMap;
 
 /// What a route is, for the whole run.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Plan {
     pub service: u32,
     /// The list of instances that it follows: that of the service, or that of its replicas.
@@ -60,7 +59,6 @@ pub struct Plan {
     pub budget: Option<config::calls::Budget>,
     /// When it stops asking.
     pub breaker: Option<config::calls::Breaker>,
-    /// The planted bug.
     pub bug: Option<Bug>,
 }
 
@@ -107,7 +105,6 @@ impl Dropping {
 /// A route with what its caller knows just now.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Route {
-    /// What it is.
     pub plan: Fixed<Plan>,
     /// The instances that a controller lists.
     listed: Vec<u32>,
@@ -135,7 +132,6 @@ pub struct Route {
     plain: bool,
     /// Which requests go to a new version.
     pub split: Split,
-    /// Whether it asks at all.
     pub breaker: Option<Breaker>,
     /// Which share of the requests it drops.
     pub throttle: Option<Dropping>,

@@ -54,7 +54,6 @@ impl Curve {
         Ok(Self { as_read, ..curve })
     }
 
-    /// Its highest rate.
     pub fn peak(&self) -> Rate {
         self.peak
     }

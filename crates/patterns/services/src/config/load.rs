@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 
 faultlab_scenario::settings! {
     /// `[workload]` of a graph of services.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many clients there are. Each chooses instances by itself.
         clients: u32 = 1, from 1, to MAX_CLIENTS, sweep [1, 2, 5];

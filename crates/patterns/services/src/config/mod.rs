@@ -98,7 +98,6 @@ faultlab_scenario::settings! {
     /// A service.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
-    #[non_exhaustive]
     pub struct Service with profiles {
         /// The product that answers requests, whose defaults apply to what is left out: "go-zero", "grpc-go" or "tomcat".
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -343,7 +342,6 @@ pub(super) fn part(number: u32, share: Share) -> u32 {
 /// Requests to a service that need something else than its others.
 #[derive(Clone, Debug, PartialEq, Eq, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Endpoint {
     /// How long an instance works on a request: as long as the service says.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -80,7 +80,6 @@ faultlab_scenario::settings! {
 /// What an autoscaler measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ScaleOn {
     /// How busy the cores are. Requests that wait do not count.
     Cpu,
@@ -110,7 +109,6 @@ impl Ramp {
 }
 
 impl Scale {
-    /// The tolerance that applies.
     pub fn tolerated(&self) -> Share {
         self.tolerance.unwrap_or(Share::from_ppm(100_000))
     }

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// What runs the instances of a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Platform {
     /// Pods behind a Service.
     Kubernetes,
@@ -19,7 +18,6 @@ pub enum Platform {
 /// Something that an import has guessed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Guessed {
     /// How often clients ask.
     Rate,
@@ -37,7 +35,6 @@ pub enum Guessed {
 
 brief_settings! {
     /// How an instance stops when a release or an autoscaler removes it.
-    #[non_exhaustive]
     pub struct Shutdown, as in "\"5s\" or { pre_stop = \"5s\", grace = \"30s\" }" {
         /// How long it still serves, while its callers learn that it stops: the sleep of a `preStop` hook.
         pre_stop: Span = Span::ZERO;
@@ -48,7 +45,6 @@ brief_settings! {
 
 brief_settings! {
     /// The memory of an instance. If it needs more than its limit, it is killed and starts again.
-    #[non_exhaustive]
     pub struct Memory, as in "\"512Mi\" or { limit = \"512Mi\", base = \"200Mi\", per_request = \"1Mi\" }" {
         /// The limit.
         limit: Bytes = Bytes::new(1 << 30);
@@ -69,7 +65,6 @@ impl Memory {
 
 brief_settings! {
     /// Requests that each instance begins by itself, as a batch job does. They do not count among those of the clients.
-    #[non_exhaustive]
     pub struct OwnLoad, as in "\"10/s\" or { rate = \"10/s\", from = \"20s\", for = \"10s\", every = \"1m\" }" {
         /// How many, at random moments.
         rate: Rate = Rate::per_second(10);
@@ -105,7 +100,6 @@ impl OwnLoad {
 /// A database whose first instance is the primary. The others are its replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Database {
     /// How long the primary must be gone until a replica takes its place, or "none". Callers learn of it after `known_after`.
     #[serde(with = "super::timeout")]

@@ -111,7 +111,6 @@ brief_settings! {
 brief_settings! {
     /// The connections that a caller keeps to a service.
     #[derive(Hash)]
-    #[non_exhaustive]
     pub struct Pool, as in "10 or { size = 10, wait = \"30s\", lifetime = \"30m\" }" {
         /// How many there may be.
         size: u32 = 10;
@@ -192,9 +191,7 @@ impl Breaker {
     }
 }
 
-/// Which calls a breaker counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum BreakerWindow {
     /// The last so many.
     Calls(u32),
@@ -323,7 +320,6 @@ brief_settings! {
 /// The rule of a rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum LimitKind {
     /// Tokens come evenly. A request takes one, or is refused.
     TokenBucket,

@@ -54,7 +54,6 @@ number_or_text! { Cores, as in "a number of cores, such as 2, 0.5 or \"500m\"" }
 
 brief_settings! {
     /// How slow an instance is after it has started, while its caches fill and its code is compiled.
-    #[non_exhaustive]
     pub struct Warmup, as in "\"30s\" or { lasts = \"30s\", slow = 5 }" {
         /// For how long after it is ready.
         lasts: Span = Span::from_secs(30);

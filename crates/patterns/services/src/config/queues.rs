@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// A queue of messages. A call of it succeeds as soon as the message is stored.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct MessageQueue {
     /// The service or endpoint that gets each message as a request: "billing" or "billing/charge".
     #[serde(skip_serializing_if = "String::is_empty")]

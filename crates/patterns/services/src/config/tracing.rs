@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 /// How requests are traced, and which traces are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Tracing {
     /// In which headers services pass on trace context: "w3c" (traceparent and tracestate), "b3", "both" or "none".
     pub headers: Propagation,
@@ -68,7 +67,6 @@ brief_settings! {
 /// Who looks for the cause of an incident, and with what.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct OnCall {
     /// What the engineers on call can look at: "metrics", "logs" and "traces".
     pub signals: Vec<Signal>,
@@ -100,7 +98,6 @@ impl Default for OnCall {
 /// Something that services tell about themselves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Signal {
     /// How many requests each service answers, how many fail, and how long they take.
     Metrics,

@@ -11,10 +11,8 @@ use faultlab_core::actor::Context;
 use faultlab_core::engine::{LocalTime, Span};
 use faultlab_policy::serving::Probe;
 
-/// How instances are probed.
 #[derive(Clone, Copy, Debug)]
 pub struct Probing {
-    /// How often.
     pub every: Span,
     /// How long a probe may take.
     pub timeout: Span,

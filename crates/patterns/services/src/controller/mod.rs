@@ -59,17 +59,14 @@ pub struct Plan {
     /// The node that holds requests while there is no instance.
     pub activator: Option<NodeId>,
     pub release: Option<ReleasePlan>,
-    /// How it probes instances.
     pub probing: Option<Probing>,
     /// What it may do for runbooks.
     pub healing: Option<guard::Plan>,
     /// The workers that write its lists into a directory. If there are none, it tells callers itself.
     pub workers: Vec<NodeId>,
-    /// The planted bug.
     pub bug: Option<Bug>,
 }
 
-/// How a new version comes.
 #[derive(Clone, Copy, Debug)]
 pub struct ReleasePlan {
     pub at: Span,
@@ -104,22 +101,18 @@ pub enum Known {
     Absent,
     /// It was told to start this version.
     Starting(u32),
-    /// It serves this version.
     Ready(u32),
-    /// It was told to stop.
     Stopping,
     /// The controller has restarted and must ask.
     Unknown,
 }
 
-/// How far a release is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
     /// There is none, or it has not begun.
     Before,
     /// One instance runs the new version and is watched. So many of its requests have succeeded, and so many have failed.
     Canary {
-        /// Succeeded.
         ok: u64,
         failed: u64,
         /// Whether it was watched long enough, and tells its last numbers.
@@ -129,7 +122,6 @@ pub enum Stage {
     Shift,
     /// The others follow.
     Rolling,
-    /// The new version goes back.
     RolledBack,
 }
 
@@ -156,7 +148,6 @@ pub(crate) struct Habits {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Controller {
-    /// What it does.
     pub plan: Fixed<Plan>,
     /// What it knows of each place.
     pub known: Vec<Known>,
@@ -164,7 +155,6 @@ pub struct Controller {
     pub wanted: u32,
     /// The version that they should run.
     pub version: u32,
-    /// How far the release is.
     pub stage: Stage,
     scaler: Option<Scaler>,
     /// The queues whose backlog it scales by, and how many messages each instance should have.

@@ -9,7 +9,6 @@ use faultlab_core::actor::Context;
 use faultlab_core::engine::{LocalTime, Share, Span};
 use faultlab_policy::scaling::{Hpa, Kpa};
 
-/// How a service is scaled.
 #[derive(Clone, Copy, Debug)]
 pub struct Scaling {
     /// How often it looks at the load.

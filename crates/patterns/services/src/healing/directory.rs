@@ -21,7 +21,6 @@ use faultlab_core::actor::{Actor, Context, StateLines};
 use faultlab_core::engine::NodeId;
 use std::sync::Arc;
 
-/// What a worker does.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Work {
     /// It waits for a plan.
@@ -47,7 +46,6 @@ pub struct Worker {
 }
 
 impl Worker {
-    /// A worker without work.
     pub fn new(table: Table, directory: NodeId) -> Self {
         Self { table: Fixed::new(table), directory, work: Work::Nothing, next: None }
     }

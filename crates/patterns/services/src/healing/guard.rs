@@ -13,7 +13,6 @@ pub struct Plan {
     pub table: Healing,
     /// Over how many zones the instances are spread.
     pub zones: u32,
-    /// The planted bug.
     pub bug: Option<Bug>,
 }
 
@@ -59,11 +58,9 @@ pub struct Entry {
     pub at: LocalTime,
     /// The cause: which runbook, and what its gauge showed.
     pub order: Order,
-    /// What it is.
     pub action: Action,
     /// How many instances it acts on.
     pub instances: u32,
-    /// What became of it.
     pub answer: Answer,
 }
 
@@ -72,7 +69,6 @@ pub struct Entry {
 struct Away {
     place: u32,
     until: LocalTime,
-    /// Whether it is restarted then.
     restarts: bool,
 }
 

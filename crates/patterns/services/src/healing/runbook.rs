@@ -39,7 +39,6 @@ impl Plan {
     }
 }
 
-/// A runbook at work.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Runbook {
     plan: Fixed<Plan>,

@@ -13,7 +13,6 @@ use std::fmt;
 /// Automation that repairs a service.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Healing {
     /// What is done when, by name, as in slow = { when = "latency > 200ms", action = "restart" }.
     pub runbooks: BTreeMap<String, Runbook>,
@@ -60,7 +59,6 @@ brief_settings! {
 /// A runbook: when it acts, and how.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Runbook {
     /// When it acts: a limit, as in "errors > 50%" (the default), "latency > 200ms", "queue > 20" or "load < 30%", or a detector that learns
     /// what is normal, as in "latency: cusum", "latency: ewma" or "latency: three-sigma".
@@ -88,7 +86,6 @@ impl Default for Runbook {
 /// What a runbook does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Action {
     /// Ends what runs on an instance and starts it again.
     Restart,
@@ -122,7 +119,6 @@ impl Action {
         matches!(self, Self::ScaleUp | Self::ScaleDown)
     }
 
-    /// Whether one undoes the other.
     pub fn undoes(self, other: Self) -> bool {
         self.scales() && other.scales() && self != other
     }
@@ -130,7 +126,6 @@ impl Action {
 
 /// A number that runbooks look at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Gauge {
     /// The share of requests that failed, in parts per million. An instance that does not answer fails all.
     Errors,
@@ -184,11 +179,8 @@ impl Gauge {
 
 /// Which values of a gauge are not normal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Rule {
-    /// Those above a limit.
     Above(i64),
-    /// Those below a limit.
     Below(i64),
     /// Those that are much higher than the first ones, by three standard deviations.
     ThreeSigma,
@@ -294,7 +286,6 @@ impl JsonSchema for When {
 /// Instances that fail after a while, until they are restarted: a leak, a full disk, a lost connection.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[non_exhaustive]
 pub struct Breaks {
     /// How long an instance works until it begins to fail all requests.
     pub after: Latency,

@@ -67,7 +67,6 @@ impl Backlog {
         }
     }
 
-    /// Loses all messages.
     pub(super) fn clear(&mut self) {
         *self = Self { fates: std::mem::take(&mut self.fates), ..Self::new(self.rules) };
     }
@@ -95,7 +94,6 @@ impl Backlog {
         self.ready.front().map_or(Span::ZERO, |message| now.since(message.stored))
     }
 
-    /// A delivery has ended.
     fn delivered(&mut self, id: SlabKey, status: Status, ctx: &mut Context<Msg>) {
         let mut message = self.delivering.take(id).expect("a delivery ends once");
         self.redelivering -= usize::from(message.failures > 0);

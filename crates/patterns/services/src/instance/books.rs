@@ -6,9 +6,7 @@ use faultlab_core::engine::LocalTime;
 /// The books of an instance since it last started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Books {
-    /// Requests that came.
     pub came: u64,
-    /// Requests that succeeded.
     pub ok: u64,
     /// Requests that failed or were refused.
     pub failed: u64,

@@ -4,7 +4,6 @@ use crate::context::{Aside, Spent};
 use crate::message::{Asked, Attempt};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 
-/// A request that is here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Job {
     pub(super) from: NodeId,

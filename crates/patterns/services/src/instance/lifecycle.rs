@@ -15,9 +15,7 @@ const ASK_AGAIN: Span = Span::from_millis(200);
 pub enum Phase {
     /// Nothing runs there.
     Absent,
-    /// It starts, and refuses requests.
     Starting,
-    /// It serves.
     Ready,
     /// It was told to stop, and serves until it does.
     Draining,

@@ -33,7 +33,6 @@ pub struct Plan {
     pub sidecar: Option<NodeId>,
     /// The control plane that a proxy needs when it starts.
     pub control_plane: Option<NodeId>,
-    /// The planted bug.
     pub bug: Option<Bug>,
 }
 

@@ -58,7 +58,6 @@ impl Quota {
     }
 }
 
-/// The processor of an instance.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Processor {
     /// In thousandths of a core, like the load.

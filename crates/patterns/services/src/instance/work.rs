@@ -14,7 +14,6 @@ fn happens(share: Share, ctx: &mut Context<Msg>) -> bool {
 }
 
 impl Instance {
-    /// A worker takes a request.
     pub(super) fn work(&mut self, job: Job, ctx: &mut Context<Msg>) {
         let now = ctx.steady();
         let mut time = self.plan.endpoints[job.asked.endpoint as usize].time.draw(ctx.choose(u64::MAX));

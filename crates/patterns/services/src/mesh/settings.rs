@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 /// Who makes the calls of a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Placing {
     /// The service itself.
     Library,
@@ -35,7 +34,6 @@ impl Placing {
 /// A product that makes calls for services.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum MeshProfile {
     /// Istio with sidecars: Envoy needs 0.2 of a CPU for 1,000 requests a second (performance summary of Istio 1.24).
     Istio,
@@ -46,7 +44,6 @@ pub enum MeshProfile {
 }
 
 impl MeshProfile {
-    /// How it calls services.
     pub fn calls(self) -> CallProfile {
         match self {
             Self::Istio | Self::IstioAmbient => CallProfile::Istio,
@@ -59,7 +56,6 @@ faultlab_scenario::settings! {
     /// Proxies that make the calls of services, with the settings of `[config.calls]`.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
     #[serde(deny_unknown_fields, default)]
-    #[non_exhaustive]
     pub struct Mesh with profiles {
         /// The product whose defaults apply to what is left out, here and in `[config.calls]`: "istio", "istio-ambient" or "linkerd".
         #[serde(skip_serializing_if = "Option::is_none")]

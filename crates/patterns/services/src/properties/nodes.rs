@@ -34,7 +34,6 @@ struct Seen {
     controller: Option<Box<(Release, Autoscaler)>>,
 }
 
-/// Watches all nodes.
 #[derive(Default)]
 pub(crate) struct Nodes {
     services: Vec<Service>,

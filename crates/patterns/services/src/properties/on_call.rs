@@ -40,7 +40,6 @@ const WINDOW: Span = Span::from_secs(10);
 /// A service by its place in the alphabet; clients have none.
 type Service = Option<usize>;
 
-/// An attempt of a call.
 #[derive(Clone, Copy, Debug)]
 struct Attempt {
     id: Served,

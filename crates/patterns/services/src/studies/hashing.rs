@@ -4,7 +4,6 @@ use faultlab_core::engine::Span;
 use faultlab_policy::calling::Ring;
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, Values, ratio};
 
-/// How evenly keys are spread.
 pub(super) const RING_HASH: Model = Model::new(
     "ring-hash",
     "How uneven the shares of servers on a ring of hashes are, and how many keys move when a server comes or goes",

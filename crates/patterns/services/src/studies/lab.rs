@@ -155,7 +155,6 @@ pub(super) struct Station {
 /// A part of a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Part {
-    /// How many requests came.
     came: u64,
     /// How many of them were refused.
     refused: u64,
@@ -173,7 +172,6 @@ impl Part {
         self.mean(self.stayed)
     }
 
-    /// How long it waited.
     pub(super) fn waiting(&self) -> Span {
         self.mean(self.waited)
     }

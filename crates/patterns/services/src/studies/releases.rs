@@ -8,7 +8,6 @@ use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_policy::scaling::{Canary, Verdict};
 use faultlab_scenario::study::{By, Measurement, Model, Parameter, Prediction, ratio};
 
-/// Kubernetes' rolling update.
 pub(super) const ROLLING_UPDATE: Model = Model::new(
     "rolling-update",
     "How many instances are ready and how many there are at any moment of a rolling update",

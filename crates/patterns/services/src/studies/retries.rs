@@ -71,7 +71,6 @@ fn came(world: &World<Msg>, node: u32) -> u64 {
     world.actor::<Instance>(NodeId(node)).expect("instances follow the client").books.came
 }
 
-/// A bound for retries.
 pub(super) const BUDGET: Model = Model::new(
     "retry-budget",
     "How many requests a second a service gets that fails all of them, with and without a bound for retries",

@@ -111,7 +111,6 @@ fn sent(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     vec![ratio(sent, WINDOWS - WINDOWS / 10)]
 }
 
-/// When gRPC stops retrying.
 pub(super) const RETRY_THROTTLE: Model = Model::new(
     "retry-throttle",
     "How many failures end the retries of a gRPC client",

@@ -63,7 +63,6 @@ fn kept(values: &Values, case: usize, seed: u64) -> Vec<Span> {
     vec![ratio(if matches!(case, 0 | 2) { some } else { whole }, all)]
 }
 
-/// Jaeger's adaptive sampling.
 pub(super) const ADAPTIVE_SAMPLING: Model = Model::new(
     "adaptive-sampling",
     "How many minutes Jaeger's adaptive sampling takes to find the share that fits a new load",

@@ -20,7 +20,6 @@ impl<K: Numbered + Ord, V> Default for Kept<K, V> {
 }
 
 impl<K: Numbered + Ord, V: Copy + Default> Kept<K, V> {
-    /// The row of a key.
     pub fn get(&self, key: K) -> Option<V> {
         self.rows.get(key).copied()
     }
@@ -53,12 +52,10 @@ impl<K: Numbered + Ord, V: Copy + Default> Kept<K, V> {
         }
     }
 
-    /// How many rows there are.
     pub fn len(&self) -> usize {
         self.rows.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty()
     }

@@ -161,12 +161,10 @@ impl<K: Data + Numbered> Barrier<K> {
         self.0.forget(before);
     }
 
-    /// How many branches have rows.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether no branch has any.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -57,9 +57,7 @@ pub enum Change {
 /// One line of a deal in one party's books.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Line {
-    /// What it is about.
     pub item: Item,
-    /// What happens to it.
     pub change: Change,
 }
 

@@ -44,7 +44,6 @@ impl Business {
         self.banks + if self.products > 0 { 2 } else { 0 }
     }
 
-    /// All accounts of all banks.
     pub fn all_accounts(&self) -> u32 {
         self.banks * self.accounts
     }

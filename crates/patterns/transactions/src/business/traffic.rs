@@ -69,7 +69,6 @@ impl Default for Traffic {
 const MOST: u32 = 1_000_000;
 
 impl DealMix {
-    /// The sum of the shares.
     pub fn total(self) -> u64 {
         [self.transfer, self.order, self.look].into_iter().map(u64::from).sum()
     }
@@ -205,7 +204,6 @@ fn banks(business: &Business, count: u32, rng: &mut Stream) -> Banks {
     Banks::draw(business, count, None, rng)
 }
 
-/// An account of a bank.
 fn account(business: &Business, bank: u32, rng: &mut Stream) -> u32 {
     rng.below(business.accounts.into()) as u32 * business.banks + bank + 1
 }

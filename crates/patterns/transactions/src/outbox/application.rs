@@ -9,7 +9,6 @@ use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
 use faultlab_scenario::kit::client::{self, Policy, Requests};
 
-/// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Application {
     business: Business,
@@ -17,7 +16,6 @@ pub struct Application {
 }
 
 impl Application {
-    /// An application.
     pub fn new(config: &Config) -> Self {
         let policy = Policy::every(config.retry_interval).give_up(config.give_up).in_flight(usize::MAX);
         Self { business: config.business.clone(), requests: Requests::new([], policy) }

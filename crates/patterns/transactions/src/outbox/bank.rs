@@ -30,7 +30,6 @@ pub struct Bank {
 }
 
 impl Bank {
-    /// A bank of the business.
     pub fn new(party: Party, broker: NodeId, config: &Config) -> Self {
         Self { opening: config.business.opening(party), broker, config: config.clone(), unsent: OrderedMap::new() }
     }
@@ -87,7 +86,6 @@ impl Bank {
         }
     }
 
-    /// The broker has the event.
     fn on_published(&self, id: EventId, ctx: &mut Context<Msg>) {
         let id = origin(id);
         if ctx.disk().bank.outbox.contains_key(&id) {

@@ -15,7 +15,6 @@ pub struct Broker {
 }
 
 impl Broker {
-    /// A broker without events.
     pub fn new(config: &Config) -> Self {
         Self { config: config.clone() }
     }

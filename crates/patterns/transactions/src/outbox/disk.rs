@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     pub bank: Bank,
-    /// The broker's.
     pub queue: Queue,
     /// An application's: how often it has started.
     pub boots: u16,
@@ -23,16 +22,13 @@ pub struct Disk {
 pub enum Entry {
     /// A transfer of one of its own accounts was committed, of which others are to be told.
     Committed {
-        /// The transfer.
         deal: DealId,
         /// What the payer lost.
         lines: Lines,
         /// What others are to be told.
         events: Events,
     },
-    /// An event left the outbox.
     Marked(EventId),
-    /// An event was carried out.
     Consumed(Event),
 }
 
@@ -47,9 +43,7 @@ pub struct Pending {
 /// A bank's disk: its own transfers, and what it is told of others'.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Bank {
-    /// Whether the books were opened.
     pub opened: bool,
-    /// Balances.
     pub ledger: Ledger,
     /// Transfers that were answered, and whether they are committed.
     pub answered: Table<DealId, bool>,
@@ -64,7 +58,6 @@ pub struct Bank {
 /// A line of the broker's journal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Mark {
-    /// An event was accepted.
     Accepted(EventId),
     /// It was acknowledged by its receiver.
     Delivered(EventId),
@@ -81,10 +74,8 @@ pub struct Queue {
     pub journal: Journal<Mark>,
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
-    /// A bank opens its books.
     Open {
         /// What they show at first.
         ledger: Box<Ledger>,
@@ -92,7 +83,6 @@ pub enum Write {
     /// A bank commits a transfer: the payer's loss, the answer to be repeated, and the outbox's rows if it keeps any, in one local
     /// transaction.
     Commit {
-        /// The transfer.
         deal: DealId,
         /// What the payer loses.
         lines: Lines,
@@ -103,35 +93,29 @@ pub enum Write {
     },
     /// A bank refuses a transfer for good.
     Refuse {
-        /// The transfer.
         deal: DealId,
     },
-    /// An event leaves the outbox.
     Mark {
-        /// Its number.
         id: EventId,
     },
     /// An event was sent again; the next time is put off.
     Later {
-        /// Its number.
         id: EventId,
         /// The next time.
         due: LocalTime,
     },
     /// A bank carries out an event: its effect and the inbox's row in one local transaction.
-    Consume { event: Event },
-    /// The broker accepts an event.
+    Consume {
+        event: Event,
+    },
     Accept {
         event: Event,
         /// When it is delivered again.
         due: LocalTime,
     },
-    /// An event was delivered.
     Delivered {
-        /// Its number.
         id: EventId,
     },
-    /// An application starts.
     Boot,
 }
 

@@ -38,12 +38,10 @@ impl Known {
         new
     }
 
-    /// How many events there are.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }

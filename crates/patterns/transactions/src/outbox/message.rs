@@ -28,18 +28,15 @@ pub type Events = Arc<[Event]>;
 pub type EventId = (DealId, u16);
 
 impl Event {
-    /// The event's number.
     pub fn id(&self) -> EventId {
         (self.deal, self.place)
     }
 }
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// An application asks the payer's bank for a transfer. Sent again under the same number until the bank answers.
     Pay {
-        /// The transfer's number.
         deal: DealId,
         /// What the payer's account loses.
         lines: Lines,
@@ -47,11 +44,7 @@ pub enum Msg {
         events: Events,
     },
     /// The payer's bank has committed the transfer, or has refused it for good.
-    Paid {
-        /// The transfer.
-        deal: DealId,
-        committed: bool,
-    },
+    Paid { deal: DealId, committed: bool },
     /// A bank that publishes after it has committed says to itself that its commit is on disk.
     Durable {
         /// What is to be published.
@@ -60,17 +53,11 @@ pub enum Msg {
     /// A bank hands an event to the broker. Sent again until the broker has it, if the bank keeps it until then.
     Publish { event: Event },
     /// The broker has the event, which is on disk.
-    Published {
-        /// Its number.
-        id: EventId,
-    },
+    Published { id: EventId },
     /// The broker hands an event to the bank that it is for. Sent again until the bank answers: at least once.
     Deliver { event: Event },
     /// The bank has carried the event out, now or earlier, which is on disk.
-    Delivered {
-        /// Its number.
-        id: EventId,
-    },
+    Delivered { id: EventId },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// Which messages may be in flight together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Order {
     /// Any messages: a free worker gets the oldest visible one.
     None,
@@ -47,7 +46,6 @@ faultlab_scenario::settings! {
 
 faultlab_scenario::settings! {
     /// `[workload]` of a queue scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many producers there are.
         clients: u32 = 2, from 1, to MAX_CLIENTS, sweep [1, 2, 3];

@@ -21,7 +21,6 @@ pub enum Kind {
     Poison,
 }
 
-/// The content of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
 pub struct Job {
     pub key: u32,

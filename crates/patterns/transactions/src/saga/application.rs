@@ -11,7 +11,6 @@ use faultlab_core::actor::{Actor, Context, Line, OpId};
 use faultlab_core::engine::NodeId;
 use faultlab_scenario::kit::client::{Event, Policy, Requests};
 
-/// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Application {
     config: Config,

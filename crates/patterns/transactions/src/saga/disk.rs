@@ -37,7 +37,6 @@ pub struct Due {
 pub struct Saga {
     /// Who wants to hear of its end.
     pub client: NodeId,
-    /// Its steps.
     pub slip: Slip,
     /// Which way it goes: forward through its steps, back through compensations, onward through making them final.
     pub phase: Phase,
@@ -55,7 +54,6 @@ pub enum Mark {
     Ended {
         /// Whether all steps are done; otherwise all are compensated.
         done: bool,
-        /// How many there are.
         steps: u8,
     },
 }
@@ -63,7 +61,6 @@ pub enum Mark {
 /// The orchestrator's log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log {
-    /// Sagas that have not ended.
     pub open: Table<DealId, Saga>,
     /// The others, and whether all steps are done.
     pub ended: Table<DealId, bool>,
@@ -74,7 +71,6 @@ pub struct Log {
 /// A line of a participant's journal: a change that has been made in its books.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Entry {
-    /// The saga.
     pub deal: DealId,
     /// Forward is the step, back its compensation, onward the end of its pending.
     pub phase: Phase,
@@ -84,10 +80,8 @@ pub struct Entry {
     pub lines: Lines,
 }
 
-/// A participant's books.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Books {
-    /// Whether they were opened.
     pub opened: bool,
     /// Balances, and what is pending.
     pub ledger: Ledger,
@@ -106,7 +100,6 @@ pub struct Hop {
     pub phase: Phase,
     /// The receiver's place.
     pub place: u8,
-    /// The steps.
     pub slip: Slip,
     /// When it is passed again.
     pub due: Due,
@@ -127,17 +120,14 @@ pub struct Hops {
     pub journal: Journal<(DealId, Mark)>,
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
-    /// A participant opens its books.
     Open {
         /// What they show at first.
         ledger: Box<Ledger>,
     },
     /// A participant answers a call: the barrier's rows and the business in one local transaction.
     Call {
-        /// The saga.
         deal: DealId,
         /// What it is called for.
         phase: Phase,
@@ -154,23 +144,18 @@ pub enum Write {
     },
     /// A participant's step has failed for good.
     Fail {
-        /// The saga.
         deal: DealId,
     },
-    /// The orchestrator begins a saga.
     Start {
-        /// Its number.
         deal: DealId,
         /// Who wants it.
         client: NodeId,
-        /// Its steps.
         slip: Slip,
         /// When those who have not answered are called again.
         due: Due,
     },
     /// A participant has answered the orchestrator.
     Answered {
-        /// The saga.
         deal: DealId,
         place: u8,
         /// When the others are called again.
@@ -178,7 +163,6 @@ pub enum Write {
     },
     /// The saga goes back, or all steps are done and are made final.
     Turn {
-        /// The saga.
         deal: DealId,
         /// Which way it goes.
         phase: Phase,
@@ -189,44 +173,35 @@ pub enum Write {
     },
     /// The orchestrator has called again, or a participant has passed a saga again, and puts the next time off.
     Later {
-        /// The saga.
         deal: DealId,
         /// The next time.
         due: Due,
     },
-    /// The saga has ended.
     End {
         deal: DealId,
-        /// Whether all steps are done.
         done: bool,
     },
     /// The first participant of a choreography begins a saga.
     Begin {
-        /// Its number.
         deal: DealId,
         /// Who wants it.
         client: NodeId,
-        /// Its steps.
         slip: Slip,
     },
     /// A participant of a choreography has something to pass on; it is written together with what it has done.
     Hop {
-        /// The saga.
         deal: DealId,
         hop: Box<Hop>,
     },
     /// The next participant has taken the saga over.
     Passed {
-        /// The saga.
         deal: DealId,
     },
     /// The saga is back at the first participant of a choreography.
     Back {
         deal: DealId,
-        /// Whether all steps are done.
         done: bool,
     },
-    /// An application starts.
     Boot,
 }
 

@@ -8,20 +8,13 @@ use faultlab_core::actor::Protocol;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_scenario::kit::client;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// An application asks for a saga: the orchestrator, or the participant that takes the first step. Sent again until it hears
     /// of the saga's end.
-    Start {
-        /// The saga's number.
-        deal: DealId,
-        /// Its steps.
-        slip: Slip,
-    },
+    Start { deal: DealId, slip: Slip },
     /// The saga has ended, which is on disk.
     Ended {
-        /// The saga.
         deal: DealId,
         /// Whether all steps are done; otherwise all are compensated.
         done: bool,
@@ -29,7 +22,6 @@ pub enum Msg {
     /// The orchestrator asks a participant to take its step, to compensate it, or to make it final. Sent again until it answers,
     /// so it may come twice, and a step may come after its compensation.
     Call {
-        /// The saga.
         deal: DealId,
         /// Forward is the step, back its compensation, onward the end of its pending.
         phase: Phase,
@@ -42,7 +34,6 @@ pub enum Msg {
     },
     /// A participant has done what it was asked, now or earlier, or has not and has changed nothing.
     Called {
-        /// The saga.
         deal: DealId,
         /// What it was asked.
         phase: Phase,
@@ -53,18 +44,15 @@ pub enum Msg {
     /// In a choreography: a participant has done its part and passes the saga on to the next, or back to the one before. Sent again
     /// until it is taken over.
     Pass {
-        /// The saga.
         deal: DealId,
         /// Where it goes: forward, or from the last step to the first to compensate or to make final.
         phase: Phase,
         /// The receiver's place.
         place: u8,
-        /// The steps.
         slip: Slip,
     },
     /// A participant has taken a saga over, which is on disk.
     Passed {
-        /// The saga.
         deal: DealId,
         /// Which way it goes.
         phase: Phase,

@@ -26,7 +26,6 @@ pub struct Orchestrator {
 }
 
 impl Orchestrator {
-    /// An orchestrator without sagas.
     pub fn new(config: &Config) -> Self {
         Self { config: config.clone() }
     }
@@ -94,7 +93,6 @@ impl Orchestrator {
         self.call(deal, ctx);
     }
 
-    /// A participant has answered.
     fn on_called(&mut self, from: NodeId, deal: DealId, phase: Phase, done: bool, ctx: &mut Context<Msg>) {
         let Some(saga) = ctx.disk().log.open.get(deal).filter(|saga| saga.phase == phase) else { return };
         let Some(place) = saga.slip.place_of(from).filter(|place| saga.left & 1 << place != 0) else { return };

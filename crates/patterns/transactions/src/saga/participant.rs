@@ -32,7 +32,6 @@ pub(super) struct Call {
 }
 
 impl Participant {
-    /// A party of the business.
     pub fn new(party: Party, config: &Config) -> Self {
         Self { opening: config.business.opening(party), config: config.clone() }
     }

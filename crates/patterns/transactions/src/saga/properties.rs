@@ -263,7 +263,6 @@ impl Promises {
         calls(world, node).any(|(deal, due)| is_late(due) && is_open(deal))
     }
 
-    /// What an application was told.
     fn told(&self, answer: Answer, world: &World<Msg>, findings: &mut Findings) {
         let (deal, done) = match answer {
             Answer::Done(deal) => (deal, true),

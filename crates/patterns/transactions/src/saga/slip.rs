@@ -29,7 +29,6 @@ impl Slip {
         Self { steps: steps.into(), pivot }
     }
 
-    /// How many steps there are.
     pub fn len(&self) -> usize {
         self.steps.len()
     }

@@ -20,7 +20,6 @@ enum Stage {
     Beginning,
     /// For those participants to reserve whose bit is not set.
     Trying(u128),
-    /// For the manager's decision.
     Deciding {
         /// What the application wants.
         confirm: bool,
@@ -35,7 +34,6 @@ struct Open {
     stage: Stage,
 }
 
-/// An application's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Application {
     manager: NodeId,

@@ -32,9 +32,7 @@ pub enum Status {
 /// A transaction that has not ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Global {
-    /// Who takes part.
     pub parts: Parts,
-    /// How far it is.
     pub status: Status,
     /// When the manager takes it up again, by its own clock.
     pub due: LocalTime,
@@ -47,14 +45,12 @@ pub struct Global {
 pub enum Mark {
     /// It is decided, and whether to confirm.
     Decided(bool),
-    /// All participants have answered.
     Ended,
 }
 
 /// The manager's log: which transactions are open, how the others were decided, and in which order all that happened.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log {
-    /// Those that have not ended.
     pub open: Table<DealId, Global>,
     /// The others, and whether they were confirmed: their numbers must not be used again.
     pub ended: Kept<DealId, bool>,
@@ -65,18 +61,14 @@ pub struct Log {
 /// A line of a participant's journal: a change that has been made in its books.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Entry {
-    /// The transaction.
     pub deal: DealId,
     /// Forward is a reservation, onward its confirmation, back its release.
     pub phase: Phase,
-    /// What was to be reserved.
     pub lines: Lines,
 }
 
-/// A participant's books.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Books {
-    /// Whether they were opened.
     pub opened: bool,
     /// Balances and reservations.
     pub ledger: Ledger,
@@ -86,39 +78,30 @@ pub struct Books {
     pub journal: Journal<Entry>,
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
-    /// A participant opens its books.
     Open {
         /// What they show at first.
         ledger: Box<Ledger>,
     },
     /// A participant answers a call: the barrier's rows and the business in one local transaction.
     Call {
-        /// The transaction.
         deal: DealId,
         /// What it is called for.
         phase: Phase,
-        /// What was to be reserved.
         lines: Lines,
         /// Whether the books change, or only the barrier.
         runs: bool,
         /// When, by the participant's clock.
         now: LocalTime,
     },
-    /// The manager begins a transaction.
     Begin {
-        /// Its number.
         deal: DealId,
-        /// Who takes part.
         parts: Parts,
         /// When it is cancelled unless it is decided.
         due: LocalTime,
     },
-    /// The manager decides.
     Decide {
-        /// The transaction.
         deal: DealId,
         confirm: bool,
         /// When to call again those who have not answered.
@@ -128,7 +111,6 @@ pub enum Write {
     },
     /// The manager has called again, and puts the next time off.
     Later {
-        /// The transaction.
         deal: DealId,
         /// When to call again.
         due: LocalTime,
@@ -137,7 +119,6 @@ pub enum Write {
     },
     /// All participants have answered the manager.
     End {
-        /// The transaction.
         deal: DealId,
         /// When, by the manager's clock.
         now: LocalTime,
@@ -147,7 +128,6 @@ pub enum Write {
         /// By the node's own clock.
         before: LocalTime,
     },
-    /// An application starts.
     Boot,
 }
 

@@ -15,7 +15,6 @@ use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{LocalTime, NodeId};
 
-/// The manager's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Manager {
     config: Config,

@@ -11,81 +11,47 @@ pub use super::disk::Disk;
 /// What a transaction asks of each participant, shared rather than copied.
 pub type Parts = Arc<[Part]>;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// An application reports a transaction and all its participants to the manager, before it calls any of them. So even if the
     /// application fails, the manager knows where to cancel.
     Begin {
-        /// The transaction's number.
         deal: DealId,
         /// Who takes part, and with what.
         parts: Parts,
     },
     /// The manager has the transaction on disk: the application may call the participants.
-    Begun {
-        /// The transaction.
-        deal: DealId,
-    },
+    Begun { deal: DealId },
     /// An application asks a participant to reserve. It may arrive twice, and it may arrive when the transaction has long been
     /// cancelled.
     Try {
-        /// The transaction.
         deal: DealId,
         /// What is to be reserved.
         lines: Lines,
     },
     /// A participant has reserved, which is on disk, or refuses, and then has changed nothing.
-    Tried {
-        /// The transaction.
-        deal: DealId,
-        reserved: bool,
-    },
+    Tried { deal: DealId, reserved: bool },
     /// An application asks the manager to confirm, because all participants have reserved. Sent again until the manager answers.
-    Submit {
-        /// The transaction.
-        deal: DealId,
-    },
+    Submit { deal: DealId },
     /// An application asks the manager to cancel, because a participant has refused or has not answered in time. Sent again until
     /// the manager answers.
-    Abort {
-        /// The transaction.
-        deal: DealId,
-    },
+    Abort { deal: DealId },
     /// The manager tells the application what is decided. The decision is on disk and never changes; it need not be what the
     /// application asked for, for the manager cancels by itself what takes too long.
-    Decided {
-        /// The transaction.
-        deal: DealId,
-        confirmed: bool,
-    },
+    Decided { deal: DealId, confirmed: bool },
     /// The manager asks a participant to make its reservation final. Sent again until it answers; it must not refuse.
-    Confirm {
-        /// The transaction.
-        deal: DealId,
-        /// What was to be reserved.
-        lines: Lines,
-    },
+    Confirm { deal: DealId, lines: Lines },
     /// The manager asks a participant to give its reservation back. Sent again until it answers, and sent to all participants of
     /// the transaction, also to those that no try has reached.
-    Cancel {
-        /// The transaction.
-        deal: DealId,
-        /// What was to be reserved.
-        lines: Lines,
-    },
+    Cancel { deal: DealId, lines: Lines },
     /// A participant has confirmed or cancelled, now or earlier, or there was nothing to cancel.
     Done {
-        /// The transaction.
         deal: DealId,
         /// Whether it is as the manager wanted it; only a participant that has released a reservation on its own says no.
         kept: bool,
     },
     /// A participant has held a reservation for long and asks the manager what became of the transaction.
-    Overdue {
-        /// The transaction.
-        deal: DealId,
-    },
+    Overdue { deal: DealId },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

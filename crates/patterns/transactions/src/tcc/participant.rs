@@ -20,7 +20,6 @@ pub struct Participant {
 }
 
 impl Participant {
-    /// A party of the business.
     pub fn new(party: Party, manager: NodeId, config: &Config) -> Self {
         Self { opening: config.business.opening(party), manager, config: config.clone() }
     }

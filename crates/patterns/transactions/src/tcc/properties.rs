@@ -237,7 +237,6 @@ impl Promises {
         }
     }
 
-    /// What an application was told.
     fn told(&self, answer: Answer, world: &World<Msg>, findings: &mut Findings) {
         let (deal, confirmed) = match answer {
             Answer::Confirmed(deal) => (deal, true),

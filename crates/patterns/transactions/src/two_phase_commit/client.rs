@@ -13,7 +13,6 @@ use std::collections::VecDeque;
 /// How many deals may wait for their turn; more are given up at once.
 const MOST_WAITING: usize = 100;
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     coordinator: NodeId,

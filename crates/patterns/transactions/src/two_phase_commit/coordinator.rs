@@ -16,7 +16,6 @@ use faultlab_core::engine::table::Table;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A coordinator's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Coordinator {
     /// Its place among the coordinators.
@@ -33,7 +32,6 @@ pub struct Coordinator {
 /// A transaction under way.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Active {
-    /// Whose it is.
     pub(super) client: Option<(NodeId, Serial)>,
     pub(super) parts: Vec<Member>,
     pub(super) stage: Stage,
@@ -41,7 +39,6 @@ pub(super) struct Active {
     pub(super) looks: bool,
 }
 
-/// A participant of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Member {
     pub(super) node: NodeId,
@@ -52,7 +49,6 @@ pub(super) struct Member {
     pub(super) done: bool,
     /// Whether it has left: it had nothing to change.
     pub(super) left: bool,
-    /// What it saw.
     seen: Seen,
 }
 
@@ -110,7 +106,6 @@ impl Coordinator {
         self.active.iter().next().map_or(self.next, |(txn, _)| txn)
     }
 
-    /// A client wants a deal.
     pub(super) fn on_begin(&mut self, client: NodeId, serial: Serial, epoch: u32, deal: &Deal, ctx: &mut Context<Msg>) {
         // What it committed it knows for good, whenever it was.
         if let Some((last, txn)) = ctx.disk().sessions.get(&client) {
@@ -272,7 +267,6 @@ impl Coordinator {
         }
     }
 
-    /// The only participant has decided.
     pub(super) fn on_local_end(&mut self, txn: Txn, refused: Option<Why>, seen: Seen, ctx: &mut Context<Msg>) {
         let Some(active) = self.active.remove(txn) else { return };
         ctx.disarm(Timer::Coordinate(txn));

@@ -45,7 +45,6 @@ impl State {
 /// A transaction as a participant's log knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Branch {
-    /// How far it has got.
     pub state: State,
     /// Who decides; the participant itself for one that has only refused.
     pub coordinator: NodeId,
@@ -83,16 +82,12 @@ pub struct Disk {
     pub sessions: BTreeMap<NodeId, (Serial, Txn)>,
 }
 
-/// A record of the log.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
-    /// A node started.
     Boot,
-    /// A participant opens its books.
     Open(Arc<Ledger>),
     /// A participant promises to do as is decided, and holds what that takes.
     Prepared {
-        /// The transaction.
         txn: Txn,
         /// Who decides.
         coordinator: NodeId,
@@ -109,14 +104,12 @@ pub enum Write {
     Committed(Txn),
     /// A participant has given it up, or promises never to vote for it.
     Aborted {
-        /// The transaction.
         txn: Txn,
         /// Who would have decided.
         coordinator: NodeId,
     },
     /// A participant has carried out a transaction of which it was the only participant.
     Local {
-        /// Whose it was.
         client: NodeId,
         /// The client's number for it.
         serial: Serial,
@@ -125,14 +118,12 @@ pub enum Write {
     },
     /// A participant has refused such a transaction, and will refuse late copies of it.
     LocalRefused {
-        /// Whose it was.
         client: NodeId,
         /// The client's number for it.
         serial: Serial,
     },
     /// Three-phase commit: the coordinator is about to make these participants ready.
     PreCommitting {
-        /// The transaction.
         txn: Txn,
         participants: Arc<[NodeId]>,
         /// Whose it is, and the client's number for it.
@@ -140,7 +131,6 @@ pub enum Write {
     },
     /// The coordinator has decided to commit.
     Decided {
-        /// The transaction.
         txn: Txn,
         /// Who must carry it out.
         participants: Arc<[NodeId]>,

@@ -30,7 +30,6 @@ pub enum Got {
     Granted,
     /// It will come, perhaps.
     Waits,
-    /// It will not.
     Refused,
 }
 
@@ -44,7 +43,6 @@ struct Claim {
     held: bool,
 }
 
-/// All locks of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Locks {
     policy: Waiting,

@@ -12,7 +12,6 @@ use std::sync::Arc;
 /// something.
 pub type Seen = Option<Arc<[Amount]>>;
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A client wants a deal. Sent again under the same number until it is answered.
@@ -22,7 +21,6 @@ pub enum Msg {
         /// In which of its starts the client believes the coordinator to be. A coordinator that has restarted no longer knows
         /// what it has refused, so it takes nothing that was meant for an earlier start: it may be a late copy.
         epoch: u32,
-        /// What it wants.
         deal: Deal,
     },
     /// The coordinator has restarted; the client is to ask again with this number of its starts.
@@ -36,12 +34,10 @@ pub enum Msg {
     End {
         /// The client's number for it.
         serial: Serial,
-        /// What became of it.
         answer: Answer,
     },
     /// The participant is to lock what these lines are about.
     Work {
-        /// The transaction.
         txn: Txn,
         /// Its part.
         lines: Lines,
@@ -50,61 +46,50 @@ pub enum Msg {
     },
     /// The locks are there, or will not be.
     Worked {
-        /// The transaction.
         txn: Txn,
         /// The number of the locks, or why there are none.
         locks: Result<Ticket, Why>,
     },
     /// The first phase: can you commit, whatever happens from now on?
     Prepare {
-        /// The transaction.
         txn: Txn,
         /// The locks that must still be the same.
         ticket: Ticket,
         /// The participants that have something to change, whom one that is in doubt may ask.
         peers: Arc<[NodeId]>,
     },
-    /// The answer to that.
     Vote {
-        /// The transaction.
         txn: Txn,
         vote: Vote,
     },
     /// Three-phase commit: all participants have voted yes; be ready to commit even without the decision.
     PreCommit {
-        /// The transaction.
         txn: Txn,
     },
     /// Three-phase commit: this participant is ready to.
     Ready {
-        /// The transaction.
         txn: Txn,
     },
     /// The last phase: what was decided.
     Decide {
-        /// The transaction.
         txn: Txn,
         decision: Decision,
     },
     /// The participant has carried a commit out and will never ask about it again.
     Ack {
-        /// The transaction.
         txn: Txn,
     },
     /// Who is in doubt asks what became of a transaction.
     Inquire {
-        /// The transaction.
         txn: Txn,
     },
     /// Three-phase commit: how far a participant that was asked has got, if it knows no decision either.
     Standing {
-        /// The transaction.
         txn: Txn,
         state: State,
     },
     /// A transaction with a single participant, which decides alone.
     Local {
-        /// The transaction.
         txn: Txn,
         /// Whose it is; participants recognize repetitions by it.
         client: NodeId,
@@ -117,16 +102,13 @@ pub enum Msg {
     },
     /// What the single participant decided.
     LocalEnd {
-        /// The transaction.
         txn: Txn,
         /// Why not; `None` if it is done.
         refused: Option<Why>,
-        /// What it saw.
         seen: Seen,
     },
 }
 
-/// A participant's vote.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Vote {
     /// It will do as is decided, whatever happens; with what it saw.
@@ -143,9 +125,7 @@ pub enum Timer {
     Coordinate(Txn),
     /// A participant has waited long enough to be asked for its vote, or to be told the decision.
     Participate(Txn),
-    /// A client asks again.
     Retry,
-    /// A client gives up.
     GiveUp(OpId),
 }
 

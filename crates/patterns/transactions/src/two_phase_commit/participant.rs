@@ -19,7 +19,6 @@ use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
-/// A participant's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Participant {
     pub(super) config: Config,
@@ -46,7 +45,6 @@ pub(super) struct Work {
     pub(super) ticket: Ticket,
     /// How many of its lines are locked; it waits for the next one if there is one.
     pub(super) locked: usize,
-    /// When it came.
     pub(super) since: LocalTime,
     /// The client and its number for the transaction, if there is no other participant.
     pub(super) local: Option<(NodeId, Serial)>,

@@ -7,7 +7,6 @@ use nix::errno::Errno;
 use nix::libc;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-/// The size of `sockaddr_in`.
 const INET_SIZE: u32 = 16;
 
 /// Where a `msghdr` has the length of its address, and that of its control data with its flags behind it.

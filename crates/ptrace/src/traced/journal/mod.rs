@@ -86,7 +86,6 @@ pub(super) enum Scope {
     Bytes(FileId, Range<u64>),
 }
 
-/// A sync that has begun.
 #[derive(Debug)]
 struct Sync {
     file: Option<FileId>,

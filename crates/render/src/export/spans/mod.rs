@@ -37,7 +37,6 @@ use serde_json::{Value, json};
 /// Which end of a request a span is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Side {
-    /// An operation of a client.
     Operation,
     /// An attempt, as its caller sees it.
     Caller,
@@ -88,7 +87,6 @@ struct Span<'t> {
 struct Spans<'t> {
     trace: &'t Trace,
     all: Vec<Span<'t>>,
-    /// Which of them are wanted.
     wanted: Vec<bool>,
     end: Time,
     /// When the run began, in nanoseconds since 1970.
@@ -210,7 +208,6 @@ impl<'t> Spans<'t> {
     }
 }
 
-/// A value as a text.
 fn text(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }

@@ -25,7 +25,6 @@ struct Weaver<'t> {
     sent: OrderedMap<(NodeId, u32, u64), u64>,
     /// What the node counted since it began to handle its last input.
     notes: Vec<(Time, &'static str)>,
-    /// What is wrong with machines.
     node_faults: OrderedMap<NodeId, Vec<&'static str>>,
 }
 
@@ -213,7 +212,6 @@ impl<'t> Weaver<'t> {
         self.served.insert((from, own), place);
     }
 
-    /// An instance answers.
     fn answer(&mut self, node: NodeId, to: NodeId, text: &'t str, time: Time) {
         let Some(place) = number(text, "attempt: ").and_then(|own| self.served.get(&(to, own))).copied() else {
             return;

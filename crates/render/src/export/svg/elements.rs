@@ -10,7 +10,6 @@ use std::fmt::Write as _;
 /// A place on the sheet, in pixels.
 pub(super) type Point = (f64, f64);
 
-/// A rectangle.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Area {
     pub(super) left: f64,

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// Nodes that answer requests with an error.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ErrorsTable {
     /// The nodes: a service, or one of its instances.
     pub who: Selector,

@@ -104,7 +104,6 @@ impl Model {
 
 /// What is expected of one case of a [`Model`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Prediction {
     /// The case, in a few words.
     pub case: String,

@@ -6,7 +6,6 @@ use faultlab_core::engine::{Rate, Share, Span};
 
 /// Something that a reader can choose.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Parameter {
     /// Its name in `--set name=value`.
     pub name: &'static str,
@@ -16,9 +15,7 @@ pub struct Parameter {
     pub unit: Unit,
     /// Its value if the reader says nothing, in the unit's own parts.
     pub default: u64,
-    /// The least value.
     pub least: u64,
-    /// The greatest value.
     pub most: u64,
     /// Why no greater value is possible; empty if that needs no reason.
     pub bound: &'static str,
@@ -62,12 +59,10 @@ impl Parameter {
         Self::new(name, about, Unit::Number, [default, least, most])
     }
 
-    /// A length of time.
     pub const fn length(name: &'static str, about: &'static str, default: Span, least: Span, most: Span) -> Self {
         Self::new(name, about, Unit::Length, [default.as_nanos(), least.as_nanos(), most.as_nanos()])
     }
 
-    /// So many events a second.
     pub const fn rate(name: &'static str, about: &'static str, default: u32, least: u32, most: u32) -> Self {
         Self::new(name, about, Unit::Rate, [default as u64 * 1_000, least as u64 * 1_000, most as u64 * 1_000])
     }
@@ -131,7 +126,6 @@ pub struct Values {
 }
 
 impl Values {
-    /// The defaults.
     pub fn of(parameters: &'static [Parameter]) -> Self {
         Self { parameters, values: parameters.iter().map(|parameter| parameter.default).collect() }
     }
@@ -184,7 +178,6 @@ impl Values {
         Share::from_ppm(u32::try_from(self.parts(name)).unwrap_or(u32::MAX))
     }
 
-    /// A length of time.
     pub fn length(&self, name: &str) -> Span {
         Span::from_nanos(self.parts(name))
     }

@@ -49,11 +49,8 @@ pub struct CheckReport {
 /// Why a scenario cannot be checked.
 #[derive(Clone, Debug, thiserror::Error)]
 #[error("{message}: {help}")]
-#[non_exhaustive]
 pub struct CheckError {
-    /// What is wrong.
     pub message: String,
-    /// What to do.
     pub help: String,
 }
 

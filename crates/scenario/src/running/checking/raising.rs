@@ -7,11 +7,9 @@ use faultlab_check::{Kind, NO_PANIC, Verdict};
 
 /// One search of a check that raises its bounds.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CheckStage {
     /// The bounds that it sets, as they would stand in `[check]`.
     pub bounds: String,
-    /// How many states it visited.
     pub states: u64,
     pub ending: Ending,
 }

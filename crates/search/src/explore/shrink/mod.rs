@@ -65,7 +65,6 @@ pub struct Progress {
     pub size: Size,
 }
 
-/// How large a scenario is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Size {
     pub faults: usize,
@@ -96,25 +95,16 @@ pub struct Shrunk {
     pub finished: bool,
 }
 
-/// Why nothing could be shrunk.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ShrinkError {
-    /// Nothing breaks under this seed.
     #[error("nothing is violated in this run, so there is nothing to shrink")]
     NothingBreaks,
-    /// Something else breaks.
     #[error("`{wanted}` is not violated in this run, which violates {}", .broken.join(", "))]
-    OtherBreaks {
-        /// The property asked for.
-        wanted: String,
-        /// Those that break.
-        broken: Vec<&'static str>,
-    },
+    OtherBreaks { wanted: String, broken: Vec<&'static str> },
 }
 
 /// What a search took. It is the same on every machine and for every number of threads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Cost {
     /// Candidates that were run.
     pub runs: u32,
@@ -209,7 +199,6 @@ pub(crate) fn shrink_to(
     Ok((shrunk, search.cost))
 }
 
-/// A property that broke.
 #[derive(Clone, Debug)]
 struct Broken {
     property: &'static str,

@@ -89,7 +89,6 @@ fn directive(line: usize, words: &[&str]) -> Field {
     }
 }
 
-/// The options of a server.
 fn options(line: usize, words: &[&str]) -> Rc<Node> {
     let mut fields = Vec::new();
     let mut words = words.iter().copied();

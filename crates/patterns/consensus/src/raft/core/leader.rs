@@ -34,7 +34,6 @@ pub(super) struct Leader<Q> {
 /// An operation that waits for an entry to be applied.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Waiting<Q> {
-    /// The entry.
     pub(super) index: Index,
     /// Whom to answer.
     pub(super) op: OpId,

@@ -17,25 +17,20 @@ pub type Index = u64;
 pub struct Position {
     /// The entry's term. Compared first: of two logs, the one whose last entry has the later term is more complete.
     pub term: Term,
-    /// The entry's index.
     pub index: Index,
 }
 
-/// One entry of the log.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Entry<C> {
     /// The term of the leader that appended it.
     pub term: Term,
-    /// What it says.
     pub content: Content<C>,
 }
 
-/// What an entry says.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Content<C> {
     /// Nothing: the entry opens a term or marks the place of a read.
     Empty,
-    /// A client's command.
     Command(Proposal<C>),
     /// Who takes part from here on.
     Membership(Arc<Membership>),
@@ -58,7 +53,6 @@ pub struct Proposal<C> {
     pub client: NodeId,
     /// The client's number for it. A client's numbers grow, and a command sent again keeps its number.
     pub sequence: u64,
-    /// What to do.
     pub command: C,
 }
 

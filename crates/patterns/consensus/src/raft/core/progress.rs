@@ -53,7 +53,6 @@ enum Sending {
     },
     /// As fast as the window allows.
     Replicate(Window),
-    /// A snapshot is under way.
     Snapshot {
         /// Where it ends.
         index: Index,
@@ -71,9 +70,7 @@ struct Window {
 /// An append under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Flight {
-    /// Its first entry.
     pub(super) first: Index,
-    /// Its last entry.
     pub(super) last: Index,
     bytes: u32,
 }
@@ -92,7 +89,6 @@ pub(super) enum Refused {
     Wait,
     /// Try again from [`Progress::next`].
     Retry,
-    /// Send the same entries again.
     Resend(Flight),
 }
 

@@ -49,7 +49,6 @@ impl<Q> Default for Forwarded<Q> {
 }
 
 impl<Q> Forwarded<Q> {
-    /// Whether no read waits.
     pub(super) fn is_empty(&self) -> bool {
         self.asked.is_empty() && self.ready.is_empty()
     }

@@ -3,7 +3,6 @@
 //! A slot is a server's place in the address book of its core, the list of all servers that may ever take part. It never
 //! changes, so a set stays meaningful when the members change.
 
-/// A set of slots.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Slots(u128);
 
@@ -25,17 +24,14 @@ impl Slots {
         self.0 |= 1 << slot;
     }
 
-    /// How many there are.
     pub(super) fn count(self) -> usize {
         self.0.count_ones() as usize
     }
 
-    /// Whether there are none.
     pub(super) fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Whether `slot` is among them.
     pub(super) fn contains(self, slot: usize) -> bool {
         self.0 >> slot & 1 == 1
     }
@@ -50,7 +46,6 @@ impl Slots {
         Self(self.0 & other.0)
     }
 
-    /// These without the others.
     pub(super) fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }

@@ -13,14 +13,12 @@ use crate::raft::counters::{TRANSFERS, TRANSFERS_TIMED_OUT};
 use faultlab_core::actor::{Context, OpId};
 use faultlab_core::engine::NodeId;
 
-/// A transfer under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Transfer {
     /// Whom to answer.
     pub(super) op: OpId,
     /// The chosen server's slot.
     to: usize,
-    /// Whether it has been told.
     told: bool,
 }
 

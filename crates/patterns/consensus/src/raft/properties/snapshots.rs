@@ -30,7 +30,6 @@ struct State<S: StateMachine> {
     membership: Option<Arc<Membership>>,
 }
 
-/// Compares snapshots with the log.
 #[derive(Clone, Hash)]
 pub struct Snapshots<S: StateMachine> {
     /// The entries committed since the oldest state kept.

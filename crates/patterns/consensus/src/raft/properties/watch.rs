@@ -18,7 +18,6 @@ pub type View<P, S> = for<'a> fn(&'a World<P>, NodeId) -> Option<(&'a Core<S>, &
 pub struct Look<'a, P: Protocol, S: StateMachine> {
     /// Everything, after the event.
     pub world: &'a World<P>,
-    /// The server.
     pub node: NodeId,
     pub core: &'a Core<S>,
     /// Its disk, as it sees it.
@@ -33,20 +32,16 @@ pub struct Look<'a, P: Protocol, S: StateMachine> {
 }
 
 impl<'a, P: Protocol, S: StateMachine> Look<'a, P, S> {
-    /// The server's name.
     pub fn name(&self) -> &'a str {
         &self.world.info(self.node).name
     }
 
-    /// The disks of all servers.
     pub fn disks(&self) -> impl Iterator<Item = &'a RaftDisk<S>> {
         self.world.ids().filter_map(|node| (self.view)(self.world, node)).map(|(_, disk)| disk)
     }
 }
 
-/// Tests claims about servers.
 pub trait Watcher<P: Protocol, S: StateMachine>: Send {
-    /// The claims that it tests.
     fn claims(&self) -> Vec<Property>;
 
     /// Looks at a server: its disk, what it has committed or applied, or whether it leads is not what it was.

@@ -120,7 +120,6 @@ fn case(range: &Range) -> Case {
 
 /// What decides a trial, besides its seed.
 struct Trial {
-    /// Election timeouts.
     timeouts: SpanRange,
     /// The way between a candidate and a voter.
     request: Span,

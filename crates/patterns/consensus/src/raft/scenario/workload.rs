@@ -72,13 +72,11 @@ impl Default for Mix {
 }
 
 impl Mix {
-    /// The sum of the shares.
     pub fn total(self) -> u64 {
         [self.read, self.write, self.compare_and_set, self.delete].into_iter().map(u64::from).sum()
     }
 }
 
-/// Asks for keys at random.
 #[derive(Clone, Debug)]
 pub struct Questions {
     mix: Mix,

@@ -29,7 +29,6 @@ impl Servers {
     }
 }
 
-/// A request of an operator.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum AdminRequest {
     /// This server gets a vote.
@@ -40,7 +39,6 @@ pub enum AdminRequest {
     Remove(NodeId),
     /// These are the voters.
     Become(Servers),
-    /// This server leads.
     Lead(NodeId),
 }
 

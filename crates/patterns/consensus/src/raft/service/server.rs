@@ -25,14 +25,12 @@ pub enum Msg {
     Request {
         /// The client's number for the operation. The same operation keeps it however often it is sent.
         serial: Serial,
-        /// The operation.
         op: Op,
     },
     /// A server answers a client. There may be several answers to an operation, or none.
     Response {
         /// The operation.
         serial: Serial,
-        /// The answer.
         reply: Reply,
     },
 }
@@ -52,7 +50,6 @@ pub struct Serial {
 pub enum Reply {
     /// The operation took effect, once.
     Done {
-        /// The store's output.
         output: Output,
         /// The index of the operation in the log or, for a read, of the last entry that it saw.
         revision: Index,
@@ -62,10 +59,11 @@ pub enum Reply {
         /// The leader, as far as the server knows.
         leader: Option<NodeId>,
     },
-    /// The operator's request is fulfilled.
     Arranged,
     /// The server leads, and has done nothing.
-    Refused { why: Refusal },
+    Refused {
+        why: Refusal,
+    },
 }
 
 /// What the outside world asks of a client.
@@ -117,7 +115,6 @@ impl Answer {
     }
 }
 
-/// The timers of servers and clients.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// A server's core's.
@@ -139,12 +136,10 @@ pub struct Disk {
     pub boots: u16,
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Write {
     /// A server's core writes.
     Raft(RaftWrite<Store>),
-    /// A client starts.
     Boot,
 }
 

@@ -23,7 +23,6 @@ pub(super) struct Producer {
     config: Arc<Config>,
     sender: Sender,
     open: OrderedMap<OpId, Pending>,
-    /// The session with the coordinator.
     pub(super) session: Option<OpId>,
     /// How far the transaction of the oldest operation is.
     stage: Stage,

@@ -8,7 +8,6 @@ use faultlab_core::actor::{Context, OpId};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The sender of one producer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Sender {
     config: Arc<Config>,

@@ -67,7 +67,6 @@ impl Records {
         self.operations[id.0 as usize - 1]
     }
 
-    /// The records of an operation.
     pub(super) fn of(&self, op: OpId) -> impl Iterator<Item = (Record, Partition, Place)> {
         let operation = self.operation(op);
         operation

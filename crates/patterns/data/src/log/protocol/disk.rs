@@ -72,7 +72,6 @@ impl Generation {
     }
 }
 
-/// A change of a disk.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Change {
     Start(LocalTime),

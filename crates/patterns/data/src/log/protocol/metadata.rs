@@ -25,7 +25,6 @@ pub struct Metadata {
     pub(crate) partitions: Vec<Leadership>,
 }
 
-/// The state of a partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Leadership {
     pub(crate) leader: Option<NodeId>,

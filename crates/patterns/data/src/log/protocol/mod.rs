@@ -25,43 +25,88 @@ pub(super) type Offsets = Vec<(Partition, Offset)>;
 /// Orders the requests of a consumer to join: its incarnation, and their number in it.
 pub(super) type Ticket = (Incarnation, u32);
 
-/// A message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {
     /// A broker registers with the controller, or extends its session.
     Heartbeat(Incarnation),
     /// A leader asks the controller to replace the in-sync replicas of this version.
-    AlterIsr { partition: Partition, version: u32, isr: Set },
+    AlterIsr {
+        partition: Partition,
+        version: u32,
+        isr: Set,
+    },
     /// A client asks the controller for metadata that is newer than this version.
     Describe(u32),
-    /// What the controller has decided.
     Metadata(Arc<Metadata>),
     /// A batch for the leader. It is the `oldest` if all earlier batches of its sender are acknowledged.
-    Produce { partition: Partition, batch: Batch, oldest: bool },
+    Produce {
+        partition: Partition,
+        batch: Batch,
+        oldest: bool,
+    },
     /// The offset of the batch, or why it has none.
-    Produced { partition: Partition, batch: BatchId, result: Result<Offset, Error> },
+    Produced {
+        partition: Partition,
+        batch: BatchId,
+        result: Result<Offset, Error>,
+    },
     /// A follower asks for what follows its log, and so confirms what it has.
-    Fetch { partition: Partition, epoch: Epoch, from: Position },
-    /// The leader's answer.
-    Fetched { partition: Partition, epoch: Epoch, from: Position, result: Fetched },
+    Fetch {
+        partition: Partition,
+        epoch: Epoch,
+        from: Position,
+    },
+    Fetched {
+        partition: Partition,
+        epoch: Epoch,
+        from: Position,
+        result: Fetched,
+    },
     /// A producer asks the coordinator for a step of a transaction. Its first operation names its session.
-    Transact { session: OpId, step: Step },
+    Transact {
+        session: OpId,
+        step: Step,
+    },
     /// The epoch of the producer's transaction, whether it has begun, and whether the one before it was committed.
-    Status { session: OpId, epoch: Epoch, open: bool, committed: bool },
+    Status {
+        session: OpId,
+        epoch: Epoch,
+        open: bool,
+        committed: bool,
+    },
     /// A later session has the transactional id.
-    Fenced { session: OpId },
+    Fenced {
+        session: OpId,
+    },
     /// A consumer asks a leader for records.
-    Poll { partition: Partition, from: Offset },
+    Poll {
+        partition: Partition,
+        from: Offset,
+    },
     /// The leader's answer.
     Records(Delivery),
     /// A consumer commits offsets and asks for partitions in the next generation.
-    Join { ticket: Ticket, generation: u32, offsets: Offsets },
+    Join {
+        ticket: Ticket,
+        generation: u32,
+        offsets: Offsets,
+    },
     /// The partitions of a consumer, with their committed offsets.
-    Assign { ticket: Ticket, generation: u32, offsets: Offsets },
+    Assign {
+        ticket: Ticket,
+        generation: u32,
+        offsets: Offsets,
+    },
     /// A consumer commits offsets and extends its session.
-    Commit { generation: u32, offsets: Offsets },
+    Commit {
+        generation: u32,
+        offsets: Offsets,
+    },
     /// This generation is ending. If the consumer is `expelled`, its partitions have other owners already.
-    Rejoin { generation: u32, expelled: bool },
+    Rejoin {
+        generation: u32,
+        expelled: bool,
+    },
 }
 
 /// Why a broker does not acknowledge a batch.
@@ -101,7 +146,6 @@ pub struct Delivery {
     pub(crate) entries: Vec<Entry>,
 }
 
-/// The timers of all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
     /// Broker, consumer: extend the session.

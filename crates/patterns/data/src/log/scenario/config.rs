@@ -91,7 +91,6 @@ faultlab_scenario::settings! {
 
 /// What a producer waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub enum Acks {
     /// Nothing.
     #[serde(rename = "0")]
@@ -119,7 +118,6 @@ impl<'de> Deserialize<'de> for Acks {
 /// What consumers see of transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Isolation {
     /// Only committed ones. An open transaction holds back all records after it.
     ReadCommitted,
@@ -130,7 +128,6 @@ pub enum Isolation {
 /// How a consumer group moves partitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Rebalance {
     /// All consumers give up all partitions, and get new ranges.
     Eager,

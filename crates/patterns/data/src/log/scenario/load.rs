@@ -10,7 +10,6 @@ use faultlab_scenario::{MAX_CLIENTS, Pace};
 
 faultlab_scenario::settings! {
     /// `[workload]` of a log scenario.
-    #[non_exhaustive]
     pub struct Load in "workload" {
         /// How many producers there are: p1, p2, and so on.
         clients: u32 = 2, from 1, to MAX_CLIENTS, sweep [1, 2, 3];

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// A product whose defaults apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Profile {
     /// Apache Kafka of October 2024, before version 4, with a topic of three replicas. Kafka's own default is a single replica.
     Kafka,

@@ -86,7 +86,6 @@ impl Member {
         &self.view
     }
 
-    /// What it says about itself.
     pub(super) fn own(&self) -> Record {
         self.view.get(self.id)
     }

@@ -24,7 +24,6 @@ enum Work {
     Delete(Version),
 }
 
-/// An enactor's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Enactor {
     config: Arc<Config>,
@@ -34,7 +33,6 @@ pub struct Enactor {
 }
 
 impl Enactor {
-    /// An enactor of `zone`.
     pub fn new(zone: NodeId, config: &Arc<Config>) -> Self {
         Self { config: Arc::clone(config), zone, nonces: 0, work: Work::Rest }
     }

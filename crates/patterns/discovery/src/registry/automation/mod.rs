@@ -115,9 +115,13 @@ impl Automation {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Automated {
     /// The planner gives the zone a plan.
-    Put { version: Version, plan: Plan },
-    /// The zone has the plan.
-    Kept { version: Version },
+    Put {
+        version: Version,
+        plan: Plan,
+    },
+    Kept {
+        version: Version,
+    },
     /// An enactor asks what is to be done.
     Look {
         /// The number of the question.
@@ -127,7 +131,6 @@ pub enum Automated {
     Seen {
         /// The question.
         nonce: u32,
-        /// The newest plan.
         newest: Option<Version>,
         /// The records of all plans, and the version that each follows.
         records: Vec<(u32, Option<Version>)>,
@@ -155,7 +158,6 @@ pub enum Automated {
 }
 
 impl Automated {
-    /// All that [`kind`](Self::kind) says.
     pub(super) const KINDS: [&'static str; 7] = ["put-plan", "plan-kept", "look", "seen", "apply", "delete", "done"];
 
     /// The kind as a word.

@@ -11,7 +11,6 @@ use faultlab_core::actor::{Actor, Context, Line};
 use faultlab_core::engine::{LocalTime, NodeId};
 use std::sync::Arc;
 
-/// A planner's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Planner {
     config: Arc<Config>,

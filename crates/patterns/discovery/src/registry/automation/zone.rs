@@ -28,7 +28,6 @@ impl Zone {
 }
 
 impl ZoneServer {
-    /// A zone without records.
     pub fn new(config: &Arc<Config>) -> Self {
         Self { config: Arc::clone(config), changes: 0 }
     }

@@ -68,7 +68,6 @@ impl Leases {
         self.ending.clear();
     }
 
-    /// Only leases of these stay.
     pub fn retain(&mut self, mut keep: impl FnMut(Occupant) -> bool) {
         self.ends.retain(|occupant, _| keep(*occupant));
         self.ending.retain(|occupant| self.ends.contains_key(occupant));
@@ -96,12 +95,10 @@ impl Leases {
         Some(self.length - left)
     }
 
-    /// How many there are.
     pub fn len(&self) -> usize {
         self.ends.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.ends.is_empty()
     }

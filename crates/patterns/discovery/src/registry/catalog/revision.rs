@@ -39,7 +39,6 @@ pub struct Mark {
 /// One change, as watchers are told of it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Event {
-    /// Its number.
     pub revision: Revision,
     /// Whose list it changes.
     pub service: Service,

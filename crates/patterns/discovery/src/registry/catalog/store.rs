@@ -123,7 +123,6 @@ impl Catalog {
         self.records.len()
     }
 
-    /// Whether no instance is listed.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }

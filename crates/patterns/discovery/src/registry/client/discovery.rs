@@ -157,7 +157,6 @@ impl Client {
         ctx.arm(Timer::Ping, self.config.request_timeout);
     }
 
-    /// A registry says something.
     pub(super) fn on_news(&mut self, from: NodeId, message: Msg, ctx: &mut Context<Msg>) {
         let current = |query: u32| query == self.asking.query && from == self.asking.to();
         match message {

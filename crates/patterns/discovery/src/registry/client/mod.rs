@@ -40,7 +40,6 @@ struct Open {
     attempts: u32,
 }
 
-/// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Arc<Config>,
@@ -68,7 +67,6 @@ impl Client {
         }
     }
 
-    /// Which service it calls.
     pub fn service(&self) -> Service {
         self.service
     }

@@ -38,7 +38,6 @@ pub struct Finding {
     pub healthy: bool,
 }
 
-/// A checker's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Checker {
     config: Arc<Config>,

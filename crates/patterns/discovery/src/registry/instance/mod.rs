@@ -60,7 +60,6 @@ pub struct Promise {
     pub until: LocalTime,
 }
 
-/// An instance's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Instance {
     config: Arc<Config>,
@@ -69,7 +68,6 @@ pub struct Instance {
     dependency: Option<NodeId>,
     /// The services that live at this address one after the other.
     first: Service,
-    /// Whom it asks.
     registry: usize,
     /// Its own address, for the moment of a crash.
     address: NodeId,
@@ -209,7 +207,6 @@ impl Instance {
         self.redirected = false;
     }
 
-    /// The registry answers.
     fn on_told(&mut self, from: NodeId, nonce: u32, answer: Told, ctx: &mut Context<Msg>) {
         // An answer to an earlier attempt says nothing about when this one arrived.
         let Some((_, request, sent)) = self.asked.filter(|(asked, ..)| *asked == nonce) else { return };

@@ -12,7 +12,6 @@ use crate::registry::bugs::Bug;
 /// What checks have found out about an instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Check {
-    /// What it counts as.
     pub healthy: bool,
     /// How many results in a row said otherwise.
     pub against: u32,

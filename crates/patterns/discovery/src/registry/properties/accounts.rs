@@ -55,7 +55,6 @@ impl Account {
         }
     }
 
-    /// When the registry started.
     pub(super) fn started(&self) -> Time {
         self.started
     }

@@ -28,7 +28,6 @@ pub struct FaultFree {
     counted: (u64, u64),
     /// Which registries lead, and since which election.
     leaders: OrderedMap<NodeId, Option<u64>>,
-    /// How often registries have restarted.
     restarts: u32,
 }
 

@@ -82,17 +82,13 @@ pub struct Heard {
 
 /// The latest message that asked for something on behalf of an instance, for properties and not for decisions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Received {
     /// How many there have been since the server started.
     pub count: u64,
-    /// The instance.
     pub occupant: Occupant,
-    /// What was asked for.
     pub wish: Request,
 }
 
-/// A registry server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Arc<Config>,
@@ -184,7 +180,6 @@ impl Server {
         self.received
     }
 
-    /// Whether this bug is planted.
     fn planted(&self, bug: Bug) -> bool {
         self.config.bug == Some(bug)
     }

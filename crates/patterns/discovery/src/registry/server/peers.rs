@@ -117,7 +117,6 @@ impl Server {
         ctx.send(from, Msg::Synced { query, all });
     }
 
-    /// A peer tells everything.
     pub(super) fn on_synced(&mut self, query: u32, all: Vec<(Service, Occupant, bool, Span)>, ctx: &mut Context<Msg>) {
         let Some((_, asked)) = self.peers.attempt.take_if(|(attempt, _)| *attempt == query) else { return };
         ctx.disarm(Timer::Sync);

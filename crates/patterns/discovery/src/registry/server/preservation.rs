@@ -20,7 +20,6 @@ use faultlab_core::engine::{LocalTime, Share, Span};
 pub struct Preservation {
     threshold: Share,
     window: Span,
-    /// How often an instance renews.
     interval: Span,
     /// When the present window began.
     began: LocalTime,
@@ -37,7 +36,6 @@ impl Preservation {
         Self { threshold, window, interval, began: LocalTime::default(), count: 0, last: None, bug }
     }
 
-    /// The registry starts.
     pub fn begin(&mut self, now: LocalTime) {
         self.began = now;
         self.count = 0;

@@ -80,7 +80,6 @@ impl Server {
         }
     }
 
-    /// Asks the core.
     pub(super) fn ask(&mut self, open: Open, asked: CoreOp<Catalog>, ctx: &mut Context<Msg>) {
         self.asked += 1;
         let op = op_id(ctx.id(), self.boot, self.asked);
@@ -88,12 +87,10 @@ impl Server {
         self.drive(ctx, |core, inner| core.on_op(op, asked, inner));
     }
 
-    /// Asks the core a question.
     pub(super) fn query(&mut self, open: Open, query: Query, ctx: &mut Context<Msg>) {
         self.ask(open, CoreOp::Read { query }, ctx);
     }
 
-    /// The core has answered.
     fn answered(&mut self, open: Open, ret: CoreRet<Catalog>, ctx: &mut Context<Msg>) {
         let (output, leader) = match ret {
             CoreRet::Done { output, .. } => (Some(output), None),

@@ -14,10 +14,8 @@ use crate::registry::revision::Mark;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 
-/// A question that waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Waiter {
-    /// Its number.
     pub query: u32,
     pub service: Service,
     /// What the client has.

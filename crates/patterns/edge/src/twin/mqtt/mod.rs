@@ -11,9 +11,7 @@ pub use session::{Change, Store};
 
 use super::message::{DeviceId, Reading, ReadingId, Request, Response};
 
-/// An MQTT packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Packet {
     /// A reading, with the configured quality of service.
     Publish(Reading),

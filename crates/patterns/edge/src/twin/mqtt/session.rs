@@ -20,9 +20,7 @@ pub struct Store {
     last: OrderedMap<DeviceId, u64>,
 }
 
-/// A change of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Change {
     /// A reading has come. This is one record, so that a crash cannot keep the reading and lose its identifier.
     Receive {

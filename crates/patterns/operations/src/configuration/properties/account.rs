@@ -25,7 +25,6 @@ pub struct Account {
 pub(super) struct Entry {
     pub(super) release: Arc<Release>,
     pub(super) origin: Origin,
-    /// Since when it is withdrawn.
     pub(super) withdrawn: Option<Time>,
 }
 
@@ -34,7 +33,6 @@ pub(super) struct Entry {
 pub(super) enum Origin {
     /// The service was deployed with them.
     Deployed,
-    /// An operator published new values.
     Published,
     /// An earlier revision has the same settings.
     RolledBack,

@@ -76,7 +76,6 @@ impl Server {
         before.again(version)
     }
 
-    /// Releases a revision.
     pub(super) fn release(&mut self, release: Release, stage: u32, by: Option<(NodeId, u64)>, ctx: &mut Context<Msg>) {
         ctx.count(RELEASED, 1);
         ctx.write(written(release, stage, by, &self.config));

@@ -26,14 +26,12 @@ use faultlab_core::engine::{NodeId, Span};
 use rollout::Rollout;
 use std::sync::Arc;
 
-/// A server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Arc<Config>,
     /// The server that it copies from; `None` for the first.
     source: Option<NodeId>,
     copy: Option<Arc<Book>>,
-    /// The questions that are held.
     held: OrderedMap<NodeId, Held>,
     rollout: Rollout,
 }
@@ -64,7 +62,6 @@ impl Server {
         if self.config.stage_of(instance) <= book.stage() { book.latest() } else { book.before() }
     }
 
-    /// Asks for a newer book.
     fn ask_source(&self, source: NodeId, ctx: &mut Context<Msg>) {
         ctx.send(source, Msg::Copy(self.copy.as_ref().map(|copy| copy.mark()).unwrap_or_default()));
     }

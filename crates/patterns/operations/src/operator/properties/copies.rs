@@ -59,7 +59,6 @@ struct Seen {
     patience: Span,
 }
 
-/// Follows all copies.
 pub(super) struct Copies {
     /// By node: when a change concerned it, and the checksum after it. Nodes that see everything share the row of the store.
     sums: Vec<Vec<(Revision, Time, u64)>>,

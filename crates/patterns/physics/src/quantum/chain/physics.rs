@@ -17,7 +17,6 @@ type Address = (Port, usize);
 
 /// Two entangled qubits.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Pair {
     /// The first and the last link pair that it was made from.
     pub name: [PairId; 2],
@@ -61,7 +60,6 @@ pub struct Physics {
 }
 
 impl Physics {
-    /// Empty memories.
     pub fn new(config: &Config) -> Self {
         let links = config.links() as usize;
         Self {

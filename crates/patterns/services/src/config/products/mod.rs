@@ -12,7 +12,6 @@ const GRPC_GO: &str = "1.85.0-dev, commit 4793ad04";
 const ISTIO: &str = "1.32 in development, commit 86c9f01f";
 const LINKERD_PROXY: &str = "August 2026, commit 29637b64";
 
-/// The descriptions of all profiles.
 pub(crate) fn all() -> Vec<ProfileInfo> {
     [callers::all(), servers::all(), operators::all()].into_iter().flatten().collect()
 }

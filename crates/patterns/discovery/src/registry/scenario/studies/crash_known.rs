@@ -77,13 +77,11 @@ fn cases() -> Vec<Case> {
     configs().into_iter().map(case).collect()
 }
 
-/// When things happen.
 pub(super) struct Times {
     /// When the client comes that asks beside the one that is watched.
     pub(super) other: SpanRange,
     /// When that one comes.
     pub(super) first: SpanRange,
-    /// When the instance crashes.
     pub(super) crash: SpanRange,
 }
 

@@ -4,10 +4,11 @@
 //! learn the outcome. A seeded stream decides whose turn it is, so transactions overlap. What the engines differ in is
 //! when a read looks and when a write becomes visible; each is the textbook implementation of a level, or that with one
 //! part left out.
+#![allow(dead_code, reason = "the tests and benches that share it each use a part")]
 
-use super::builder::{Builder, Event, Phase};
-use super::history::{Action, History, Key, Op, Workload};
 use faultlab_core::engine::random::{Domain, Stream};
+use faultlab_history::transactions::builder::{Builder, Event, Phase};
+use faultlab_history::transactions::history::{Action, History, Key, Op, Workload};
 
 /// How the database runs transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
