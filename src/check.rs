@@ -3,11 +3,20 @@
 //! A [`Monitor`] looks at the world after each event, and tells its [`Findings`] which [`Property`] broke. [`liveness`] has ready
 //! monitors for what must happen in time. [`Linearizable`] compares what clients saw with one of the [`models`].
 
-pub use faultlab_check::liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling};
 pub use faultlab_check::{
     Calls, Findings, Fork, Interest, Judged, Kind, Linearizable, Lookahead, Memory, Monitor, Property, PropertyStatus,
-    Remark, Ruling, Verdict, Violation, Words, liveness, models,
+    Remark, Ruling, Verdict, Violation, Words, liveness,
 };
+
+#[doc(no_inline)]
+pub use liveness::{Backlog, Deadline, GoodPath, Progress, Service, Settling};
+
+/// What an object does when it is asked one thing after another.
+pub mod models {
+    pub use faultlab_check::models::{
+        Asked, Model, cas_register, counter, key_value, list, lock, queue, register, set,
+    };
+}
 
 /// What the model checker has found out.
 pub mod exhaustive {

@@ -51,7 +51,9 @@ pub(crate) const SUITES: &[Task] = &[
     ),
     task("doc-crates", "rustdoc, on the crates behind it")
         .background()
-        .runs("RUSTDOCFLAGS='-D warnings' cargo doc --quiet --locked --no-deps --lib --all-features"),
+        // Only contributors read these, so a comment may link to a private item.
+        .runs("RUSTDOCFLAGS='-D warnings -A rustdoc::private_intra_doc_links' \
+            cargo doc --quiet --locked --no-deps --lib --all-features"),
     task("crates", "packs all crates, and checks their licences and that they compile")
         .background()
         .runs(r#"xtask/scripts/crates "$@""#)

@@ -180,16 +180,18 @@ impl Machines {
             env: env.clone().into_iter().collect(),
             limits,
         };
-        let mut machine = faultlab_ptrace::Machine::default();
-        machine.name = own.name.clone();
-        machine.address = Directory::address(node);
-        machine.hosts = self.hosts(node);
-        machine.has_disk = config.has_disk();
-        machine.logs_output = !own.job.speaks_json();
-        machine.fails_with_pipelines = own.job.is_test();
-        machine.splits_per_million = config.split_writes.map_or(0, |share| share.as_ppm());
-        machine.watched_words = &FALSE_STATEMENT;
-        machine.watched_files = config.files.keys().cloned().collect();
+        let machine = faultlab_ptrace::Machine {
+            name: own.name.clone(),
+            address: Directory::address(node),
+            hosts: self.hosts(node),
+            has_disk: config.has_disk(),
+            logs_output: !own.job.speaks_json(),
+            fails_with_pipelines: own.job.is_test(),
+            splits_per_million: config.split_writes.map_or(0, |share| share.as_ppm()),
+            watched_words: &FALSE_STATEMENT,
+            watched_files: config.files.keys().cloned().collect(),
+            ..Default::default()
+        };
         let files = config.files.iter().chain(&own.files).map(fill_value).collect();
         Start {
             launch: launch(&own.command),

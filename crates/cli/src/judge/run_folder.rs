@@ -27,11 +27,11 @@ pub(super) fn beside(path: &Path) -> Option<PathBuf> {
 
 /// The beginnings of the files that tell how the test was judged.
 pub(super) fn jepsen_files(folder: &Path) -> Result<JepsenFiles> {
-    let mut files = JepsenFiles::default();
-    files.test = beginning(&folder.join("test.edn"))?;
-    files.results = beginning(&folder.join("results.edn"))?;
-    files.log = beginning(&folder.join("jepsen.log"))?;
-    Ok(files)
+    Ok(JepsenFiles {
+        test: beginning(&folder.join("test.edn"))?,
+        results: beginning(&folder.join("results.edn"))?,
+        log: beginning(&folder.join("jepsen.log"))?,
+    })
 }
 
 /// Empty if there is no such file.

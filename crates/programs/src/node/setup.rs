@@ -99,9 +99,7 @@ fn run(plan: &Plan, start: &Start, setup: &Launch, seed: u64) -> Outcome {
     let mut launch = setup.clone();
     launch.limits.time *= PATIENCE;
     // No other node exists yet, and all instances of a service share the result.
-    let mut machine = faultlab_ptrace::Machine::default();
-    machine.has_disk = true;
-    machine.logs_output = true;
+    let machine = faultlab_ptrace::Machine { has_disk: true, logs_output: true, ..Default::default() };
     let mut program = consent::start(plan, &launch, &machine, &folder, seed).map_err(fail)?;
     let mut all = Step::default();
     let mut now = 0;

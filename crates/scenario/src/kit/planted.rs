@@ -1,6 +1,6 @@
 //! One text for each planted bug, of which the setting, its documentation and the table for people are made.
 
-/// Makes a pattern's `Bug`: an enum for `[config] bug = ".."` and a table of [`Bug`](faultlab_scenario::Bug)s.
+/// Makes a pattern's `Bug`: an enum for `[config] bug = ".."` and a table of [`Bug`](crate::Bug)s.
 ///
 /// Each entry reads `Variant = "setting's-name", caught by "property" in "scenario": "what is wrong"; "where it happened";` and the first
 /// line names the pattern, in whose folder `bugs` the scenario lies.
