@@ -31,7 +31,7 @@ pub(super) const HARMLESS: &[i64] = &[
 
 /// New descriptors that lead nowhere else.
 #[rustfmt::skip]
-const NEW_DESCRIPTORS: &[i64] = &[
+pub(super) const NEW_DESCRIPTORS: &[i64] = &[
     SYS_dup, SYS_pipe, SYS_pipe2, SYS_socketpair, SYS_eventfd, SYS_eventfd2, SYS_epoll_create, SYS_epoll_create1,
     SYS_inotify_init, SYS_inotify_init1, SYS_signalfd, SYS_signalfd4, SYS_memfd_create,
 ];

@@ -56,6 +56,9 @@ mod tests {
 
     #[test]
     fn no_handler_is_bypassed_by_the_filter() {
-        assert_eq!(filter::HARMLESS.iter().find(|call| handler_of(**call).is_some()), None);
+        assert_eq!(
+            filter::HARMLESS.iter().chain(filter::NEW_DESCRIPTORS).find(|call| handler_of(**call).is_some()),
+            None
+        );
     }
 }
