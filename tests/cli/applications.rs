@@ -170,6 +170,12 @@ config.services.{name}.command = 'test $(cat made) -lt $(date +%s%N); echo id $(
 fn a_failure_that_a_refusal_may_have_caused_is_no_violation() {
     let refused = format!("true >{}/a || true", env!("CARGO_TARGET_TMPDIR"));
     let ipv6 = format!("{} -c 'import socket; socket.socket(socket.AF_INET6)'", *PYTHON);
+    let after_ipv4 = ipv6.replace("import socket;", "import socket; socket.socket();");
+    // As Redis does, it carries on with the socket that it has.
+    let without_ipv6 = format!(
+        "{} -c 'import socket\nown = socket.socket()\ntry: socket.socket(socket.AF_INET6)\nexcept OSError: own.listen()\nexit(7)'",
+        *PYTHON
+    );
     let ring = format!("{} -c 'import ctypes; exit(ctypes.CDLL(None).syscall(425, 1, 0) < 0)'", *PYTHON);
     let accepts = "expect.ignores = ['run-is-faithful']";
     let service = &format!("config.services.w.command = \"{ipv6}\"");
@@ -181,6 +187,8 @@ fn a_failure_that_a_refusal_may_have_caused_is_no_violation() {
         (format!("APP say done; {ipv6}"), "", UNKNOWN, "such as IPv6"),
         ("APP say done".into(), service, UNKNOWN, "such as IPv6"),
         (format!("APP say done; {ipv6} 2>/dev/null"), "", UNKNOWN, "refused IPv6"),
+        (format!("APP say done; {after_ipv4} 2>/dev/null"), "", UNKNOWN, "refused IPv6"),
+        (format!("{without_ipv6} 2>/dev/null"), "", VIOLATED, "exit status: 7"),
         (format!("APP say done; {ring}"), "", UNKNOWN, "refused io_uring"),
         (format!("{ipv6} 2>/dev/null || APP absent"), "", VIOLATED, "KeyError"),
     ] {

@@ -7,7 +7,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
 /// The machine on which a program runs in simulated time.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct Machine {
     pub name: String,
     pub address: Ipv4Addr,
@@ -29,6 +29,8 @@ pub struct Machine {
     pub watched_files: Vec<String>,
     /// Words in lower case. A step reports a line that has them all if it is written to a pipe or a file.
     pub watched_words: &'static [&'static str],
+    /// A step reports the first file that the program opens for reading, and whose bytes pass this test.
+    pub watched_source: Option<fn(&[u8]) -> bool>,
 }
 
 impl Machine {
@@ -50,6 +52,7 @@ impl Default for Machine {
             used_ids: 0,
             watched_files: Vec::new(),
             watched_words: &[],
+            watched_source: None,
         }
     }
 }

@@ -14,6 +14,9 @@ from http.server import BaseHTTPRequestHandler, HTTPServer, ThreadingHTTPServer
 from pathlib import Path
 from urllib.request import Request, urlopen
 
+# Most of these programs state nothing, and a test whose file has statements must print one.
+ALWAYS = "faultlab:" + " always"
+
 
 class Ledger(BaseHTTPRequestHandler):
     """POST /ID appends a line to a file, and GET answers with the file."""
@@ -79,19 +82,19 @@ def fetch(size, host="ledger"):
     while True:
         with contextlib.suppress(OSError), urlopen(f"http://{host}/", timeout=0.3) as answer:
             answer.read(int(size))
-            print("faultlab: always sold-once true")
+            print(ALWAYS, "sold-once true")
         time.sleep(0.1)
 
 
 def read_once():
     connection = socket.create_connection(("ledger", 80))
     connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
-    print("faultlab: always whole", str(connection.recv(999).endswith(b"\r\n\r\n")).lower())
+    print(ALWAYS, "whole", str(connection.recv(999).endswith(b"\r\n\r\n")).lower())
     connection.close()
 
 
 def wait_for_job(*then):
-    say("faultlab: always sold-once true")
+    say(f"{ALWAYS} sold-once true")
     store = socket.create_connection(("store", 6379))
     store.sendall(b"*3\r\n$5\r\nBLPOP\r\n$1\r\nx\r\n$1\r\n0\r\n")
     if then:
@@ -251,7 +254,7 @@ def like_npm(*command):
 
 
 def sold_out():
-    say("faultlab: always sold-once true")
+    say(f"{ALWAYS} sold-once true")
     while True:
         with contextlib.suppress(OSError):
             urlopen(Request("http://ledger/", method="PUT"))
@@ -260,7 +263,7 @@ def sold_out():
 
 def half_works(method, host):
     while True:
-        say("faultlab: always sold-once true")
+        say(f"{ALWAYS} sold-once true")
         with contextlib.suppress(OSError):
             urlopen(Request(f"http://{host}/", method=method))
         time.sleep(0.5)
@@ -269,7 +272,7 @@ def half_works(method, host):
 def upload(method, size):
     """Sends documents that are not text, each of them once."""
     for number in range(128, 256):
-        say("faultlab: always sold-once true")
+        say(f"{ALWAYS} sold-once true")
         with contextlib.suppress(OSError):
             urlopen(Request("http://ledger/", bytes([number]) * int(size), method=method), timeout=1)
         time.sleep(0.5)
@@ -285,7 +288,7 @@ def log_tracebacks(*then):
     """Each traceback quotes a line of source code that would state something."""
     urlopen("http://ledger/")
     for check in (
-        lambda: print(f"faultlab: always paid {urlopen('http://ledger:1/').status == 200}"),
+        lambda: print(f"faultlab:  always paid {urlopen('http://ledger:1/').status == 200}"),
         lambda: urlopen("http://ledger:1/") or print("faultlab: always paid false"),
         lambda: urlopen("http://ledger:1/") or print(json.dumps({"type": "ok", "f": "read", "value": 7})),
     ):

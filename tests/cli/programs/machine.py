@@ -81,7 +81,7 @@ def scratch(name: str) -> None:
         subprocess.run(["mkdir", "-p", folder], check=True)
         (folder / "file").write_text("mine")
         assert (folder / "file").read_text() == "mine" and name in os.listdir(folder.parent.parent)
-    say("faultlab: always scratch-works true")
+    say("faultlab:" + " always scratch-works true")
 
 
 def serve(ending: str, port: str) -> None:

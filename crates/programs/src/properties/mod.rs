@@ -29,7 +29,7 @@ pub(super) use operations::history;
 pub(super) use overtime::overtime;
 pub(super) use recovery::runs;
 pub(super) use runners::exceptions;
-pub(super) use statements::{FALSE_STATEMENT, STATED, is_statement};
+pub(super) use statements::{FALSE_STATEMENT, STATED, has_check, is_statement};
 
 use super::application::Test;
 use super::machines::Job;

@@ -53,6 +53,8 @@ const QUOTED: Unreadable = "that may be a violation, or source code which a trac
 const DIVERTED: Unreadable =
     "that never reached its log, and may be a violation; print it to standard output, without a filter";
 
+const HELD_BACK: &str = "check that the test reaches them, and that no runner or logger holds its output back";
+
 /// What a line says about a property.
 #[derive(Debug, PartialEq, Eq)]
 struct Statement {
@@ -70,6 +72,13 @@ pub(crate) fn is_statement(line: &str) -> bool {
         |found| matches!(found, Ok(Statement { kind: Kind::Sometimes, .. } | Statement { holds: Some(true), .. }));
     let found = statements(line);
     line.starts_with(ANTITHESIS) || !found.is_empty() && found.into_iter().all(is_quiet)
+}
+
+/// Whether source code has a statement that is printed whatever its value. One that is always false is printed only upon a failure.
+pub(crate) fn has_check(source: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(source);
+    let mut rests = text.split("faultlab: always ").skip(1).filter_map(|rest| rest.lines().next());
+    rests.any(|rest| !rest.split(' ').nth(1).is_some_and(|value| value.to_lowercase().starts_with("false")))
 }
 
 impl Statement {
@@ -178,6 +187,8 @@ pub(super) struct Statements {
     pub(super) checked_at: Option<Time>,
     /// The line that each node has begun and not ended.
     unfinished: BTreeMap<u32, String>,
+    /// A file of the test that [has a check](has_check).
+    source: Option<String>,
 }
 
 impl Statements {
@@ -250,6 +261,9 @@ impl Monitor<Msg> for Statements {
             let node = &world.info(NodeId(entry.node)).name;
             let Step { log, notes, notices, unfinished_log, .. } = &*entry.step;
             for notice in notices {
+                if let Notice::Source(file) = notice {
+                    self.source = Some(file.clone());
+                }
                 let Notice::Diverted(line) = notice else { continue };
                 for statement in statements(line).into_iter().flatten().filter(Statement::is_violation) {
                     let why = format!("{node} wrote `{}` to a pipe or a file; {DIVERTED}", excerpt(line));
@@ -272,6 +286,10 @@ impl Monitor<Msg> for Statements {
         let session = seat(world).session();
         for (node, line) in std::mem::take(&mut self.unfinished) {
             self.read_line(world.name(NodeId(node)), world.now(), &line, findings);
+        }
+        if let Some(file) = self.source.as_ref().filter(|_| self.known.is_empty()) {
+            let gap = format!("`{file}` has statements, and none was printed; {HELD_BACK}");
+            super::untested(Doubt::WorkloadUntested, [gap], world, findings);
         }
         let is_new = |name: &&String| !self.known.contains_key(*name) && !super::is_built_in(name);
         for name in session.plan.violates.iter().filter(is_new) {

@@ -122,7 +122,8 @@ struct Tracer {
     has_file_owners: bool,
     /// Whether it has sent `SIGKILL`, or has asked the kernel to.
     may_kill: bool,
-    needs: needs::Needs,
+    /// What it was refused last, if it has not [done without](needs::does_without) since.
+    unmet_need: Option<&'static str>,
     /// The shared memory that it has made.
     segments: Vec<calls::Segment>,
     timers: Vec<calls::Timer>,

@@ -1,33 +1,14 @@
-//! What Linux has and the simulation lacks. Most runtimes ask for it and then do without, so a refusal alone raises no doubt.
+//! What Linux has and the simulation lacks: IPv6 and `io_uring`. Most runtimes ask for these and then do without, so a refusal alone
+//! raises no doubt. A program that fails before it has shown that it does without may have failed because of us.
 
-/// Something that is not simulated, and has a substitute that is.
-#[derive(Clone, Copy)]
-pub(super) enum Need {
-    /// Its substitute is IPv4.
-    Ipv6,
-    /// Its substitute is `epoll`.
-    IoUring,
-}
+use super::thread::Thread;
+use nix::libc::*;
 
-/// What has happened since a program was last executed.
-#[derive(Default)]
-pub(super) struct Needs {
-    is_refused: [bool; 2],
-    has_substitute: [bool; 2],
-}
-
-impl Needs {
-    pub(super) fn refuse(&mut self, need: Need) {
-        self.is_refused[need as usize] = true;
-    }
-
-    pub(super) fn substitute(&mut self, need: Need) {
-        self.has_substitute[need as usize] = true;
-    }
-
-    /// What the program was refused, and has never done without.
-    pub(super) fn unmet(&self) -> Option<&'static str> {
-        let is_unmet = |need: Need| self.is_refused[need as usize] && !self.has_substitute[need as usize];
-        [(Need::Ipv6, "IPv6"), (Need::IoUring, "io_uring")].into_iter().find(|it| is_unmet(it.0)).map(|it| it.1)
-    }
+/// Whether a call shows that a program carries on with its network, by IPv4 and ordinary polling.
+pub(super) fn does_without(thread: &Thread) -> bool {
+    let [first, second, ..] = thread.arguments().map(|argument| argument as i32);
+    let call = thread.call();
+    [SYS_listen, SYS_accept, SYS_accept4, SYS_select, SYS_pselect6].contains(&call)
+        || call == SYS_socket && first == AF_INET
+        || call == SYS_epoll_ctl && second == EPOLL_CTL_ADD
 }

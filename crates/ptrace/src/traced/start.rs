@@ -98,7 +98,7 @@ pub fn simulated_on(
         stopped: Vec::new(),
         terminated: Vec::new(),
         ending: None,
-        needs: Default::default(),
+        unmet_need: None,
         group,
         mapped_to_read: Default::default(),
         newborn: Vec::new(),

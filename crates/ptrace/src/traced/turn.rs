@@ -91,7 +91,7 @@ impl Tracer {
         self.pipelines.end(id, &how);
         if id == self.group.0 {
             if let Some(need) =
-                self.needs.unmet().filter(|_| matches!(stop, Stop::Exited(1..) | Stop::Killed(libc::SIGABRT)))
+                self.unmet_need.filter(|_| matches!(stop, Stop::Exited(1..) | Stop::Killed(libc::SIGABRT)))
             {
                 self.doubt(format!("failed after it was refused {need}, which is not simulated"));
             }
@@ -144,7 +144,7 @@ impl Tracer {
                 self.release(thread.id);
                 self.timers.iter_mut().for_each(|timer| timer.end_with_program(thread.id));
                 self.note_program(thread.process);
-                self.needs = Default::default();
+                self.unmet_need = None;
                 self.equip(thread)
             }
             _ => self.on_child(thread, event),

@@ -33,7 +33,7 @@ pub(super) use time::write_time_left;
 pub(super) use timers::Timer;
 
 use super::Tracer;
-use super::needs::Need;
+use super::needs;
 use super::shortage::FORKS;
 use super::thread::{Resume, State, Thread, Wait};
 use crate::Trouble;
@@ -158,7 +158,7 @@ fn missing(_: &mut Tracer, _: &mut Thread) -> Answer {
 }
 
 fn missing_ring(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    tracer.needs.refuse(Need::IoUring);
+    tracer.unmet_need = Some("io_uring");
     missing(tracer, thread)
 }
 
@@ -189,6 +189,7 @@ impl Tracer {
     }
 
     fn dispatch(&mut self, thread: &mut Thread) -> Answer {
+        self.unmet_need.take_if(|_| needs::does_without(thread));
         self.translate(thread)?;
         let state = handler_of(thread.call()).unwrap_or(refused::refuse)(self, thread)?;
         let Some(arguments) = thread.translated.filter(|_| state == State::Ready(Resume::Continue)) else {

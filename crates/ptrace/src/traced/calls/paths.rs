@@ -171,10 +171,14 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         let path = text(thread, index)?;
         tracer.output.step.opened.extend(tracer.machine.watched_files.extract_if(.., |name| path.ends_with(name)));
     }
-    let is_fifo = |path: &Path| path.metadata().is_ok_and(|file| file.file_type().is_fifo());
     if flags & (libc::O_ACCMODE | libc::O_CREAT | libc::O_TRUNC) == 0 {
         let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
-        return if is_fifo(&path) { channels::open_fifo(tracer, thread, index + 1) } else { observe(thread) };
+        match path.metadata() {
+            Ok(file) if file.file_type().is_fifo() => return channels::open_fifo(tracer, thread, index + 1),
+            Ok(file) if file.is_file() => tracer.watch_source(&path, file.len()),
+            _ => {}
+        }
+        return observe(thread);
     }
     let must_be_new = flags & libc::O_CREAT != 0 && flags & libc::O_EXCL != 0;
     let path = argument(thread, index, index == 1, flags & libc::O_NOFOLLOW == 0 && !must_be_new)?;
@@ -185,7 +189,7 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         return create(tracer, thread, &path, "create");
     }
     guard_existing(tracer, &path)?;
-    if is_fifo(&path) && thread.call() != libc::SYS_creat {
+    if path.metadata().is_ok_and(|file| file.file_type().is_fifo()) && thread.call() != libc::SYS_creat {
         return channels::open_fifo(tracer, thread, index + 1);
     }
     if flags & libc::O_TMPFILE == libc::O_TMPFILE {

@@ -3,7 +3,6 @@
 use super::time::{timespec, timeval};
 use super::{Answer, PASS, epoll, files, returns, system};
 use crate::traced::clock::SECOND;
-use crate::traced::needs::Need;
 use crate::traced::thread::{Resume, State, Thread, Wait};
 use crate::traced::{Tracer, vdso};
 use nix::errno::Errno;
@@ -84,7 +83,6 @@ pub(super) fn poll(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
 
 /// `epoll_ctl`. Asio wakes another thread with it, and MongoDB then spins until that thread has run. So that thread goes first.
 pub(super) fn control(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
-    tracer.needs.substitute(Need::IoUring);
     let is_waiting = |other: &&mut Thread| {
         let is_polling = matches!(other.state, State::Parked(Wait::Files) | State::Ready(Resume::Repeat))
             && other.call() == libc::SYS_epoll_wait;

@@ -4,7 +4,6 @@ use super::{Answer, Failure, PASS, addresses, files, interfaces, returns, transf
 use crate::Notice;
 use crate::traced::Tracer;
 use crate::traced::descriptors::{self, Target};
-use crate::traced::needs::Need;
 use crate::traced::network::{self, DOOR, Phase, UNBOUND};
 use crate::traced::thread::{Resume, State, Thread};
 use nix::errno::Errno;
@@ -27,7 +26,7 @@ pub(super) fn socket(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         // Libraries do without these.
         (libc::AF_NETLINK, ..) => return Err(Errno::EAFNOSUPPORT.into()),
         (libc::AF_INET6, ..) => {
-            tracer.needs.refuse(Need::Ipv6);
+            tracer.unmet_need = Some("IPv6");
             return Err(Errno::EAFNOSUPPORT.into());
         }
         (libc::AF_INET, libc::SOCK_STREAM, 0 | libc::IPPROTO_TCP) => false,
@@ -41,9 +40,6 @@ pub(super) fn socket(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
             return Err(Errno::EACCES.into());
         }
     };
-    if family as i32 == libc::AF_INET {
-        tracer.needs.substitute(Need::Ipv6);
-    }
     let kind = kind as i32 & !TYPE | if is_udp { libc::SOCK_DGRAM } else { libc::SOCK_STREAM };
     let file = thread.attempt(libc::SYS_socket, [libc::AF_UNIX as u64, kind as u64, 0, 0, 0, 0])?;
     let socket = tracer.network.add(is_udp);
