@@ -3,32 +3,16 @@
 //!
 //! Each exercise is one file, such as `exercises/ping.go`. For an answer in Rust the lab makes a program in `lessons/examples/`, where
 //! cargo finds it without being told.
-//!
-//! Readers of the first release wrote in `lessons/00-ping/exercise.rs` and so on, which git tracks. These eight files stay where and as
-//! they were, so that `git pull` has no reason to stop at a changed one, and what was written there is taken over.
 
 use crate::folder::Files;
 use crate::language::{GO_MODULE, Language};
-use crate::progress::fingerprint;
-use crate::{ALL, Lesson, region};
+use crate::{ALL, Lesson, migrate, region};
 use faultlab_render::text::Dictionary;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
 pub(crate) const FOLDER: &str = "exercises";
-
-/// The files of the first release as they were before a reader changed them.
-const ORIGINALS: &[(&str, u64)] = &[
-    ("00-ping", 0x6781_565a_e946_7c12),
-    ("01-registry", 0x2dd3_13f5_ea9f_a3f6),
-    ("10-election", 0x732c_1dad_25e7_dade),
-    ("11a-append", 0x275d_b8dc_94b5_ae38),
-    ("11b-commit", 0x34b1_b835_dc2e_c3b1),
-    ("13-two-phase-commit", 0x39af_651b_ff66_3991),
-    ("14-tcc", 0x3959_f816_4d77_ea5d),
-    ("15-saga", 0x666f_a111_00e7_bc75),
-];
 
 /// What readers have written.
 #[derive(Clone, Debug)]
@@ -62,9 +46,6 @@ impl Exercises {
     }
 
     /// Makes the file of an exercise, unless it is there.
-    ///
-    /// # Errors
-    /// If it cannot be written.
     pub fn prepare(&self, lesson: &Lesson, language: Language) -> Result<PathBuf, String> {
         let path = self.path(lesson, language);
         if language == Language::Go && !path.exists() {
@@ -81,9 +62,6 @@ impl Exercises {
     }
 
     /// What a lesson leaves to its reader.
-    ///
-    /// # Errors
-    /// If the lesson's reference cannot be read.
     pub fn fresh(&self, lesson: &Lesson, language: Language) -> Result<String, String> {
         match language.translated_stub(lesson, &self.dictionary) {
             Some(stub) => Ok(stub.text()),
@@ -93,10 +71,7 @@ impl Exercises {
 
     /// What a reader of the first release wrote in the lesson's folder.
     pub fn earlier(&self, lesson: &Lesson) -> Option<String> {
-        let is_own = |folder: &str| folder.split_once('-').is_some_and(|(_, name)| name == lesson.name());
-        let (folder, original) = ORIGINALS.iter().find(|(folder, _)| is_own(folder))?;
-        let text = fs::read_to_string(self.root.join("lessons").join(folder).join("exercise.rs")).ok()?;
-        (fingerprint(&text.replace("\r\n", "\n")) != *original).then_some(text)
+        migrate::answer(&self.root, lesson.name())
     }
 
     /// Makes the program that holds the answers in Rust which a lesson runs.

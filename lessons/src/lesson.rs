@@ -1,24 +1,9 @@
 //! A lesson as a program sees it. What it says to people is in its [folder](crate::folder).
 
-use crate::ALL;
 use crate::part::{AnyPart, REFERENCE};
 use crate::worlds::shop::{Plug, SHOP};
+use crate::{ALL, migrate};
 use faultlab_scenario::AnyPattern;
-
-/// The folders that lessons had while they were numbered. Both a folder and its number still name the lesson.
-const NUMBERED: &[&str] = &[
-    "w-warm-up",
-    "00-ping",
-    "01-registry",
-    "05-breaker",
-    "10-election",
-    "11a-append",
-    "11b-commit",
-    "11c-together",
-    "13-two-phase-commit",
-    "14-tcc",
-    "15-saga",
-];
 
 #[derive(Clone, Copy)]
 pub struct Lesson {
@@ -60,11 +45,7 @@ impl Lesson {
 
     /// The lesson of this name, or of this former number or folder.
     pub fn named(name: &str) -> Option<&'static Self> {
-        let former = NUMBERED.iter().find_map(|folder| {
-            let (number, lesson) = folder.split_once('-')?;
-            [*folder, number, number.strip_prefix('0').unwrap_or(number)].contains(&name).then_some(lesson)
-        });
-        let name = former.unwrap_or(name).replace('_', "-");
+        let name = migrate::lesson_name(name).unwrap_or(name).replace('_', "-");
         ALL.iter().copied().find(|lesson| lesson.name == name)
     }
 

@@ -8,7 +8,7 @@
 //! | [`syllabus`], [`folder`], [`graph`] | what its files say, and how lessons depend on each other |
 //! | [`job`], [`hunt`], [`checks`], [`grade`], `page` | checks and runs of one version of a part |
 //! | [`bridge`], [`language`] | answers in other languages than Rust |
-//! | [`lab`], [`answer`], [`exercises`], [`progress`] | the command, and the reader's files |
+//! | [`lab`], [`answer`], [`exercises`], [`progress`], `migrate` | the command, and the reader's files |
 //!
 //! Only the last row needs processes or a file system, so the rest also runs in a browser.
 
@@ -32,6 +32,7 @@ pub mod job;
 pub mod lab;
 pub mod language;
 mod lesson;
+mod migrate;
 mod orders;
 mod page;
 pub mod part;
