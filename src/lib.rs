@@ -152,7 +152,7 @@ pub mod patterns;
 pub mod prelude;
 pub mod scenario;
 pub mod sim;
+pub mod testing;
 
 pub use faultlab_core::protocol;
 pub use faultlab_scenario::{counters, planted_bugs, settings};
-pub use faultlab_search::testing;

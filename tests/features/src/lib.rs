@@ -28,9 +28,9 @@ mod tests {
         let of_command = packages("normal,no-proc-macro");
         let of_tests = packages("normal,dev,no-proc-macro");
         assert!(of_command.iter().any(|(package, _)| package.starts_with("serde_core ")));
-        // Faultlab's own feature `proptest` would cost each first build more than it saves the tests.
+        // The facade's feature `proptest` would cost each first build more than it saves the tests.
         let changed: Vec<_> =
-            of_command.difference(&of_tests).filter(|(package, _)| !package.starts_with("faultlab")).collect();
+            of_command.difference(&of_tests).filter(|(package, _)| !package.starts_with("faultlab ")).collect();
         assert!(changed.is_empty(), "add the features that tests switch on to tests/features/Cargo.toml: {changed:?}");
     }
 }

@@ -26,91 +26,16 @@
 //! **What makes no sense is left out**: a fault that targets a node which another one has taken down, or a setting that
 //! contradicts those before it.
 
-use super::search::card;
-use super::{Broken, Found, Passed, Test, TestFailure, again};
-use crate::explore::outcome::Outcome;
 use ::proptest::collection::vec;
 use ::proptest::prelude::{Strategy, any};
 use ::proptest::sample::subsequence;
-use faultlab_check::Verdict;
 use faultlab_core::engine::Span;
-use faultlab_scenario::{AnyScenario, Class, Document, Orders};
-use std::fmt::{self, Debug};
+use faultlab_scenario::{AnyScenario, Class, Orders};
+use faultlab_search::testing::Test;
+use faultlab_search::testing::part::{FAULT, OPERATION, scenario_of};
 use toml::{Table, Value};
 
-/// A part of a scenario: single faults, settings or lists of operations, each as it stands in a file.
-#[derive(Clone, PartialEq)]
-pub struct Part(Vec<Table>);
-
-/// In one line, as proptest shows what it found.
-impl Debug for Part {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut whole = Table::new();
-        self.0.iter().for_each(|item| merge(&mut whole, item));
-        write!(f, "{}", Value::Table(whole))
-    }
-}
-
-impl Test {
-    /// The test with this part added to its scenario. A fault or a setting that makes no sense beside what is there is left out.
-    pub fn with(mut self, part: &Part) -> Self {
-        for item in &part.0 {
-            // What cannot be read is reported when the test runs.
-            let Ok(mut table) = self.text.parse() else { break };
-            merge(&mut table, item);
-            let text = Document(table).text(&[]);
-            if item.contains_key(OPERATION) || self.load("a drawn scenario", &text).is_ok() {
-                self.text = text;
-            }
-        }
-        self
-    }
-
-    /// Runs the scenario once, as it stands: no seeds, no drawn plans, no shrinking, and no failures kept.
-    ///
-    /// # Errors
-    /// [`TestFailure`] says what went wrong; `?` hands it to proptest.
-    pub fn once(&self) -> Result<Passed, TestFailure> {
-        let scenario = self.scenario_of_this_test()?;
-        let (class, seed) = (Class::Written, scenario.seed());
-        let outcome = Outcome::of(&*scenario, class, Orders::default(), seed);
-        if let Some(property) = self.broken(&outcome) {
-            return Err(TestFailure::Broken(Box::new(Broken {
-                found: Found::Now { seed, class },
-                property: property.to_owned(),
-                card: card(&*scenario, property, &again(), None),
-                scenario: scenario.document().text(&[]),
-                file: None,
-            })));
-        }
-        self.missed(&*scenario, &outcome).map_or(Ok(()), Err)?;
-        match outcome.verdict {
-            Verdict::Unknown => Err(TestFailure::Unknown { seed, class, properties: outcome.unknown }),
-            _ => Ok(Passed { seeds: seed..seed + 1, events: outcome.events }),
-        }
-    }
-
-    /// The scenario, for strategies that need to know its nodes.
-    fn subject(&self) -> Box<dyn AnyScenario> {
-        self.scenario_of_this_test().unwrap_or_else(|trouble| panic!("{trouble}"))
-    }
-}
-
-/// Faults and operations are added to those that are there; of settings the last one counts.
-fn merge(into: &mut Table, part: &Table) {
-    for (name, value) in part {
-        match (into.get_mut(name), value) {
-            (Some(Value::Table(into)), Value::Table(part)) => merge(into, part),
-            (Some(Value::Array(into)), Value::Array(part)) if [FAULT, OPERATION].contains(&name.as_str()) => {
-                into.extend(part.iter().cloned())
-            }
-            _ => drop(into.insert(name.clone(), value.clone())),
-        }
-    }
-}
-
-const FAULT: &str = "fault";
-const OPERATION: &str = "operation";
+pub use faultlab_search::testing::part::Part;
 
 /// The key of a fault in a file, and what stands there if it targets this server.
 type Fault = fn(&str) -> (&'static str, Value);
@@ -143,7 +68,7 @@ const LONGEST: u64 = 1_000;
 /// # Panics
 /// If the test's scenario has mistakes.
 pub fn faults(test: &Test, most: usize) -> impl Strategy<Value = Part> + use<> {
-    let scenario = test.subject();
+    let scenario = scenario_of(test);
     let servers = names(&*scenario, false);
     let fault = (0..FAULTS.len(), 0..servers.len(), moment(&*scenario), 1..=LONGEST);
     vec(fault, 0..=most).prop_map(move |drawn| {
@@ -152,7 +77,7 @@ pub fn faults(test: &Test, most: usize) -> impl Strategy<Value = Part> + use<> {
             let fault = table([("at", millis(at)), ("for", millis(lasts)), (key, whom)]);
             table([(FAULT, Value::Array(vec![Value::Table(fault)]))])
         });
-        Part(faults.collect())
+        faults.collect()
     })
 }
 
@@ -162,7 +87,7 @@ pub fn faults(test: &Test, most: usize) -> impl Strategy<Value = Part> + use<> {
 /// # Panics
 /// If the test's scenario has mistakes.
 pub fn operations<S: Strategy>(test: &Test, asked: S, most: usize) -> impl Strategy<Value = Part> + use<S> {
-    let scenario = test.subject();
+    let scenario = scenario_of(test);
     let clients = names(&*scenario, true);
     let operation = (moment(&*scenario), 0..clients.len(), asked);
     vec(operation, 1..=most.max(1)).prop_map(move |drawn| {
@@ -170,7 +95,7 @@ pub fn operations<S: Strategy>(test: &Test, asked: S, most: usize) -> impl Strat
             let (client, asked) = (clients[client].as_str().into(), format!("{asked:?}").into());
             Value::Table(table([("at", millis(at)), ("client", client), ("ask", asked)]))
         });
-        Part(vec![table([(OPERATION, Value::Array(list.collect()))])])
+        Part::from_iter([table([(OPERATION, Value::Array(list.collect()))])])
     })
 }
 
@@ -180,7 +105,7 @@ pub fn operations<S: Strategy>(test: &Test, asked: S, most: usize) -> impl Strat
 /// # Panics
 /// If the test's scenario has mistakes.
 pub fn settings(test: &Test) -> impl Strategy<Value = Part> + use<> {
-    let scenario = test.subject();
+    let scenario = scenario_of(test);
     let usual = scenario.document().0;
     // A smaller seed is no simpler one.
     let seeds = any::<u32>().no_shrink();
@@ -189,7 +114,7 @@ pub fn settings(test: &Test) -> impl Strategy<Value = Part> + use<> {
         let drawn = settings_beyond(&usual, &drawn);
         subsequence(drawn.clone(), 0..=drawn.len()).prop_map(move |kept| {
             let seed = table([("seed", Value::Integer(seed.into()))]);
-            Part([seed].into_iter().chain(kept).collect())
+            [seed].into_iter().chain(kept).collect()
         })
     })
 }
