@@ -4,6 +4,8 @@ use super::Exit;
 use super::output::{self, BAD, BOLD, DIM, DOUBTFUL, Failure, GOOD, styled};
 use faultlab_report::diff::{Difference, diff};
 use faultlab_report::jsonl;
+use serde::Serialize;
+use serde_json::Value;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
@@ -57,7 +59,7 @@ fn was_stopped(trace: &Path) -> bool {
 }
 
 /// The `summary.json` beside a trace.
-pub(super) fn summary(trace: &Path) -> Option<serde_json::Value> {
+pub(super) fn summary(trace: &Path) -> Option<Value> {
     serde_json::from_slice(&std::fs::read(trace.with_file_name("summary.json")).ok()?).ok()
 }
 
@@ -99,17 +101,29 @@ pub(super) fn describe(found: &Difference) -> String {
     out
 }
 
+#[derive(Serialize)]
+struct Json {
+    same: bool,
+    cut: bool,
+    common: u64,
+    headers_differ: bool,
+    first: Option<Records>,
+}
+
+/// The first records that differ. A trace that has ended has none.
+#[derive(Serialize)]
+struct Records {
+    a: Option<Value>,
+    b: Option<Value>,
+}
+
 fn json(found: &Difference) -> String {
-    let record = |text: &Option<String>| {
-        text.as_ref().and_then(|text| serde_json::from_str(text).ok()).unwrap_or(serde_json::Value::Null)
-    };
-    let first = found.first.as_ref().map(|(left, right)| serde_json::json!({ "a": record(left), "b": record(right) }));
-    let value = serde_json::json!({
-        "same": found.is_none() && !found.is_cut,
-        "cut": found.is_cut,
-        "common": found.common,
-        "headers_differ": found.headers.is_some(),
-        "first": first,
-    });
-    format!("{value}\n")
+    let record = |text: &Option<String>| serde_json::from_str(text.as_ref()?).ok();
+    crate::json::line(&Json {
+        same: found.is_none() && !found.is_cut,
+        cut: found.is_cut,
+        common: found.common,
+        headers_differ: found.headers.is_some(),
+        first: found.first.as_ref().map(|(left, right)| Records { a: record(left), b: record(right) }),
+    })
 }

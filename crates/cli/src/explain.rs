@@ -220,7 +220,11 @@ fn property(book: &Book, pattern: &str, claim: &Property) -> String {
 }
 
 fn property_json(found: &[(&str, Property)]) -> String {
-    let value = |(pattern, claim): &(&str, Property)| serde_json::json!({ "pattern": pattern, "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
-    let values: Vec<_> = found.iter().map(value).collect();
-    crate::json::pretty(&values)
+    #[derive(serde::Serialize)]
+    struct Json<'a> {
+        pattern: &'a str,
+        #[serde(flatten)]
+        property: &'a Property,
+    }
+    crate::json::pretty(&Vec::from_iter(found.iter().map(|(pattern, property)| Json { pattern, property })))
 }

@@ -10,8 +10,10 @@ use faultlab_core::engine::Span;
 use faultlab_scenario::{
     LimitsTable, MAX_CLIENTS, MAX_SERVERS, MOST_BYTES, MOST_FAULTS, MOST_LEVELS, MOST_PROBLEMS, NetworkTable,
 };
+use serde::Serialize;
 
 /// Something that has a limit.
+#[derive(Serialize)]
 struct Limit {
     what: &'static str,
     most: String,
@@ -67,10 +69,12 @@ pub(super) fn text() -> String {
 
 /// The limits as JSON.
 pub(super) fn json() -> String {
-    let limit = |section: &str, limit: &Limit| serde_json::json!({ "of": section, "what": limit.what, "most": limit.most, "beyond": limit.beyond });
-    let all: Vec<_> = limits()
-        .iter()
-        .flat_map(|(section, limits)| limits.iter().map(|one| limit(section, one)).collect::<Vec<_>>())
-        .collect();
-    crate::json::pretty(&all)
+    #[derive(Serialize)]
+    struct Json {
+        of: &'static str,
+        #[serde(flatten)]
+        limit: Limit,
+    }
+    let all = limits().into_iter().flat_map(|(of, limits)| limits.into_iter().map(move |limit| Json { of, limit }));
+    crate::json::pretty(&Vec::from_iter(all))
 }

@@ -1,7 +1,8 @@
 //! The scoreboard: measured, printed, and written down as JSON and as a chart.
 
+use super::json::{Board, BoardRow, Json};
 use super::table::{said, table, tell};
-use super::{Arguments, Line, Story, line, our_fault};
+use super::{Arguments, Line, line, our_fault};
 use crate::files::{self, Batch};
 use crate::numbers::count;
 use crate::output::{self};
@@ -9,7 +10,6 @@ use crate::output::{self};
 use crate::{Context, Exit, interrupt};
 use faultlab_render::charts::{self, Rate, Rates};
 use faultlab_scenario::{AnyPattern, Bug};
-use serde_json::{Value, json};
 
 /// Measures one row after the other, and shows them.
 pub(super) fn show(
@@ -27,7 +27,8 @@ pub(super) fn show(
         lines.push(line(cx, arguments, pattern, *bug)?);
     }
     let interrupted = interrupt::asked();
-    let board = json_of(arguments, pattern, &lines);
+    let rows = lines.iter().map(BoardRow::of).collect();
+    let board = Json::new(arguments, pattern, Board { order: arguments.order.to_string(), rows });
     match arguments.json {
         true => output::data(&crate::json::line(&board))?,
         false => output::result(&table(arguments, pattern, &lines))?,
@@ -51,56 +52,12 @@ pub(super) fn show(
     })
 }
 
-fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Value {
-    let story = |story: Story| json!({ "faults": story.faults, "operations": story.operations });
-    let line = |line: &Line| {
-        let Line { row, took, shrunk } = line;
-        let ((found, seeds), (share, low, high)) = (row.found(), row.share());
-        let firsts = row.tally.properties().iter().filter(|(_, property)| property.broken_first > 0);
-        let firsts: serde_json::Map<_, _> =
-            firsts.map(|(name, property)| (name.clone(), property.broken_first.into())).collect();
-        json!({
-            "bug": row.bug.map(|bug| bug.name),
-            "caught_by": row.bug.map(|bug| bug.caught_by),
-            "seeds": seeds,
-            "found": found,
-            "unknown": row.tally.verdicts().unknown,
-            "complete": !row.stopped,
-            "share": share,
-            "share_low": low,
-            "share_high": high,
-            "first_seed": row.first_seed(),
-            "expected_seeds": row.expected_seeds(),
-            "events": u64::try_from(row.tally.events()).unwrap_or(u64::MAX),
-            "expected_events": row.expected_events(),
-            "breaks_first": row.catcher().map(|(name, _)| name),
-            "first_properties": firsts,
-            "seconds": took.as_secs_f64(),
-            "shrunk": shrunk.as_ref().map(|shrunk| story(shrunk.left)),
-            "shrunk_seconds": shrunk.as_ref().map(|shrunk| shrunk.took.as_secs_f64()),
-            "shrunk_runs": shrunk.as_ref().map(|shrunk| shrunk.cost.runs),
-            "shrunk_events": shrunk.as_ref().map(|shrunk| shrunk.cost.events),
-            "by_hand": shrunk.as_ref().and_then(|shrunk| shrunk.by_hand).map(story),
-        })
-    };
-    json!({
-        "format_version": 1,
-        "version": env!("CARGO_PKG_VERSION"),
-        "pattern": pattern.name(),
-        "seeds": arguments.seeds,
-        "from": arguments.from,
-        "mix": arguments.mix(pattern).to_string(),
-        "order": arguments.order.to_string(),
-        "rows": lines.iter().map(line).collect::<Vec<_>>(),
-    })
-}
-
 fn write(
     mut batch: Batch,
     arguments: &Arguments,
     pattern: &dyn AnyPattern,
     lines: &[Line],
-    board: &Value,
+    board: &Json<Board>,
 ) -> crate::Result<()> {
     batch.put("bugs.json", crate::json::pretty(board))?;
     let rates = rates(arguments, pattern, lines);

@@ -1,5 +1,6 @@
 //! Which order of messages finds bugs sooner: the scoreboard under several, side by side.
 
+use super::json::{Comparison, ComparisonRow, Json, OrderStandings, Rate};
 use super::table::facts;
 use super::{Arguments, our_fault, row, scenario};
 use crate::layout::Table;
@@ -8,7 +9,6 @@ use crate::output::{self, BOLD, DIM, styled};
 use crate::{Exit, interrupt};
 use faultlab_scenario::{AnyPattern, Bug};
 use faultlab_search::explore::scoreboard::{Row, Standing, Standings};
-use serde_json::{Value, json};
 use std::fmt::Write as _;
 
 /// One bug under each order.
@@ -85,40 +85,10 @@ fn standings(lines: &[Line], place: usize) -> Standings {
     Standings::of(lines.iter().map(|line| (&line.rows[place], &line.rows[0])))
 }
 
-fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Value {
-    let row = |row: &Row| {
-        let ((found, seeds), (share, low, high)) = (row.found(), row.share());
-        json!({
-            "seeds": seeds,
-            "found": found,
-            "share": share,
-            "share_low": low,
-            "share_high": high,
-            "expected_seeds": row.expected_seeds(),
-        })
-    };
-    let line = |line: &Line| json!({ "bug": line.bug.name, "orders": line.rows.iter().map(row).collect::<Vec<_>>() });
-    let summary = |place: usize| {
-        let Standings { sooner, later, alike, only, missed, factor } = standings(lines, place);
-        json!({
-            "order": arguments.compare[place].to_string(),
-            "sooner": sooner,
-            "later": later,
-            "alike": alike,
-            "only_this": only,
-            "only_first": missed,
-            "factor": factor,
-        })
-    };
-    json!({
-        "format_version": 1,
-        "version": env!("CARGO_PKG_VERSION"),
-        "pattern": pattern.name(),
-        "seeds": arguments.seeds,
-        "from": arguments.from,
-        "mix": arguments.mix(pattern).to_string(),
-        "orders": arguments.compare.iter().map(ToString::to_string).collect::<Vec<_>>(),
-        "rows": lines.iter().map(line).collect::<Vec<_>>(),
-        "against_the_first": (1..arguments.compare.len()).map(summary).collect::<Vec<_>>(),
-    })
+fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Json<Comparison> {
+    let orders: Vec<String> = arguments.compare.iter().map(ToString::to_string).collect();
+    let row = |line: &Line| ComparisonRow { bug: line.bug.name, orders: line.rows.iter().map(Rate::of).collect() };
+    let against = |index: usize| OrderStandings { order: orders[index].clone(), standings: standings(lines, index) };
+    let against_the_first = (1..orders.len()).map(against).collect();
+    Json::new(arguments, pattern, Comparison { orders, rows: lines.iter().map(row).collect(), against_the_first })
 }

@@ -2,6 +2,7 @@
 
 mod board;
 mod compare;
+mod json;
 mod table;
 
 use super::files;
@@ -106,7 +107,7 @@ struct Shrunk {
 }
 
 /// What happens until a bug shows.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, serde::Serialize)]
 struct Story {
     faults: usize,
     operations: usize,

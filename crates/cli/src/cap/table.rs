@@ -3,8 +3,8 @@
 use crate::layout::Table;
 use crate::output::{BOLD, DIM, styled};
 use faultlab_core::engine::Span;
-use faultlab_ops::api::cap::{Availability, Experiment, OpOutcome, Run, Store, give_up, latencies};
-use serde_json::json;
+use faultlab_ops::api::cap::{Availability, Experiment, Numbers, OpOutcome, Run, Store, give_up, latencies};
+use serde::Serialize;
 use std::fmt::Write as _;
 
 /// A latency in milliseconds with one decimal.
@@ -38,17 +38,29 @@ pub(super) fn text(it: &Experiment, runs: &[Run]) -> String {
     out
 }
 
+#[derive(Serialize)]
+struct Json {
+    format_version: u32,
+    partition_ns: u64,
+    latency_ns: u64,
+    detection_ns: u64,
+    timeout_ns: u64,
+    sites: u32,
+    minority: u32,
+    seed: u64,
+    stores: Vec<Numbers>,
+}
+
 pub(super) fn json(it: &Experiment, runs: &[Run]) -> String {
-    let all = json!({
-        "format_version": 1,
-        "partition_ns": it.partition.as_nanos(),
-        "latency_ns": it.latency.as_nanos(),
-        "detection_ns": it.detection.as_nanos(),
-        "timeout_ns": give_up(it).as_nanos(),
-        "sites": it.sites,
-        "minority": it.cut(),
-        "seed": it.seed,
-        "stores": runs.iter().map(|run| run.json(it)).collect::<Vec<_>>(),
-    });
-    format!("{all:#}\n")
+    crate::json::pretty(&Json {
+        format_version: 1,
+        partition_ns: it.partition.as_nanos(),
+        latency_ns: it.latency.as_nanos(),
+        detection_ns: it.detection.as_nanos(),
+        timeout_ns: give_up(it).as_nanos(),
+        sites: it.sites,
+        minority: it.cut(),
+        seed: it.seed,
+        stores: runs.iter().map(|run| run.numbers(it)).collect(),
+    })
 }

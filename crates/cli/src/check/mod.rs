@@ -1,5 +1,6 @@
 //! `faultlab check`: every order of events within bounds.
 
+mod json;
 mod report;
 
 use super::files::{self, Batch, Place};

@@ -7,7 +7,6 @@ use crate::{Context, text};
 use faultlab_check::Verdict;
 use faultlab_check::exhaustive::{Coverage, Ending};
 use faultlab_scenario::{AnyScenario, CheckReport, CheckStage, Counterexample};
-use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// A check that is over.
@@ -163,54 +162,11 @@ impl Checked<'_> {
         }
     }
 
-    fn stopped_by(&self) -> Option<&'static str> {
+    pub(super) fn stopped_by(&self) -> Option<&'static str> {
         match self.report.stages.last().map_or(self.report.explored.ending, |stage| stage.ending) {
             Ending::Depth => Some("--depth"),
             Ending::Stopped => self.limit.or(Some("the number of states")),
             _ => None,
         }
-    }
-
-    pub(super) fn json(&self) -> String {
-        let CheckReport { verdict, explored, bounds, counterexample, .. } = self.report;
-        let properties =
-            explored.properties.iter().map(|(claim, how)| json!({ "name": claim.name, "coverage": how.word() }));
-        let timers = explored.timers.iter().map(|(name, fired)| json!({ "name": name, "fired": fired }));
-        let searches = self.report.stages.iter().map(|stage| {
-            json!({ "bounds": stage.bounds, "states": stage.states, "complete": stage.ending == Ending::Complete })
-        });
-        let violation = counterexample.as_ref().map(|found| {
-            json!({
-                "property": found.property,
-                "text": found.seen,
-                "steps": found.steps,
-                "repeats_after": found.repeats_after,
-                "shortest": found.is_shortest,
-                "needs_stopped_clocks": found.needs_stopped_clocks,
-                "wrote": self.files.map(|(place, _)| place.display().to_string()),
-            })
-        });
-        // A violation ends the search in the middle of a round, where these two counts mean nothing.
-        let whole_rounds = counterexample.is_none().then_some(explored.progress);
-        let value = json!({
-            "file": self.path.display().to_string(),
-            "pattern": self.scenario.pattern(),
-            "verdict": verdict,
-            "bounds": bounds,
-            "operations": self.report.operations,
-            "operations_seed": self.report.operations_seed,
-            "searches": searches.collect::<Vec<_>>(),
-            "complete": explored.ending == Ending::Complete,
-            "stopped_by": self.stopped_by(),
-            "states": explored.progress.states,
-            "not_continued": whole_rounds.map(|progress| progress.open),
-            "transitions": whole_rounds.map(|progress| progress.transitions),
-            "depth": explored.progress.depth,
-            "whole_to_depth": explored.whole_to_depth,
-            "properties": properties.collect::<Vec<_>>(),
-            "timers": timers.collect::<Vec<_>>(),
-            "violation": violation,
-        });
-        crate::json::line(&value)
     }
 }

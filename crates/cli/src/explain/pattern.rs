@@ -5,7 +5,8 @@ use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
 use crate::{Context, list};
 use faultlab_check::Property;
-use faultlab_scenario::{AnyPattern, SettingInfo, SettingTable};
+use faultlab_scenario::{AnyPattern, Bug, Counter, SettingInfo, SettingTable};
+use serde::Serialize;
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -93,24 +94,41 @@ pub(super) fn bugs(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> 
     out
 }
 
+#[derive(Serialize)]
+struct Json {
+    name: &'static str,
+    summary: &'static str,
+    essay: &'static str,
+    roles: &'static [&'static str],
+    config: Vec<SettingInfo>,
+    workload: Vec<SettingInfo>,
+    tables: Vec<SettingTable>,
+    properties: Vec<Property>,
+    counters: &'static [Counter],
+    gauges: Vec<Named>,
+    studies: Vec<Named>,
+    bugs: &'static [Bug],
+}
+
+#[derive(Serialize)]
+struct Named {
+    name: &'static str,
+    about: &'static str,
+}
+
 pub(super) fn json(pattern: &dyn AnyPattern) -> String {
-    let setting = |setting: &SettingInfo| serde_json::json!({ "name": setting.name, "default": setting.default, "about": setting.about });
-    let settings = |list: Vec<SettingInfo>| list.iter().map(setting).collect::<Vec<_>>();
-    let table = |table: &SettingTable| serde_json::json!({ "path": table.path, "settings": table.settings.iter().map(setting).collect::<Vec<_>>(), "also": table.also });
-    let claim = |claim: &Property| serde_json::json!({ "name": claim.name, "kind": claim.kind.word(), "claim": claim.claim, "why": claim.why });
-    let value = serde_json::json!({
-        "name": pattern.name(),
-        "summary": pattern.summary(),
-        "essay": pattern.essay(),
-        "roles": pattern.roles(),
-        "config": settings(pattern.config_settings()),
-        "workload": settings(pattern.load_settings()),
-        "tables": pattern.tables().iter().map(table).collect::<Vec<_>>(),
-        "properties": pattern.claims().iter().map(claim).collect::<Vec<_>>(),
-        "counters": pattern.counters().iter().map(|c| serde_json::json!({ "name": c.name, "about": c.about })).collect::<Vec<_>>(),
-        "gauges": pattern.gauges().iter().map(|(name, about)| serde_json::json!({ "name": name, "about": about })).collect::<Vec<_>>(),
-        "studies": pattern.studies().iter().map(|s| serde_json::json!({ "name": s.name, "about": s.about })).collect::<Vec<_>>(),
-        "bugs": pattern.bugs().iter().map(|b| serde_json::json!({ "name": b.name, "about": b.about, "history": b.history, "caught_by": b.caught_by, "scenario": b.scenario })).collect::<Vec<_>>(),
-    });
-    crate::json::pretty(&value)
+    crate::json::pretty(&Json {
+        name: pattern.name(),
+        summary: pattern.summary(),
+        essay: pattern.essay(),
+        roles: pattern.roles(),
+        config: pattern.config_settings(),
+        workload: pattern.load_settings(),
+        tables: pattern.tables(),
+        properties: pattern.claims(),
+        counters: pattern.counters(),
+        gauges: pattern.gauges().into_iter().map(|(name, about)| Named { name, about }).collect(),
+        studies: pattern.studies().iter().map(|study| Named { name: study.name, about: study.about }).collect(),
+        bugs: pattern.bugs(),
+    })
 }

@@ -1,7 +1,7 @@
 //! What nodes count.
 
 /// A counter of a run, which nodes add to with [`Context::count`](super::Context::count).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct Counter {
     /// Its name in `[expect]` and in the summary.
     pub name: &'static str,

@@ -43,7 +43,7 @@ use tradeoff::Tradeoff;
 pub use faultlab_core::actor::Counter;
 
 /// A bug that can be planted: one `if` each.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct Bug {
     /// Its name in `[config] bug = ".."`.
     pub name: &'static str,

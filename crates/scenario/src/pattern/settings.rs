@@ -68,7 +68,7 @@ impl SettingProblem {
 pub struct NoSettings {}
 
 /// A setting as a table shows it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SettingInfo {
     pub name: String,
     /// Its default as written in a file; empty if there is none.
@@ -77,7 +77,7 @@ pub struct SettingInfo {
 }
 
 /// A table within the settings of a pattern.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SettingTable {
     /// Where it stands: `config.services.NAME`, where the file chooses the name.
     pub path: String,

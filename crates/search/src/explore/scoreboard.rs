@@ -134,7 +134,7 @@ impl Row {
 }
 
 /// How many rows compare how with others.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize)]
 pub struct Standings {
     /// Bugs that are found sooner.
     pub sooner: u32,
@@ -143,8 +143,10 @@ pub struct Standings {
     /// Bugs of which one cannot tell.
     pub alike: u32,
     /// Bugs that only these rows found.
+    #[serde(rename = "only_this")]
     pub only: u32,
     /// Bugs that only the others found.
+    #[serde(rename = "only_first")]
     pub missed: u32,
     /// How many times as many seeds it takes, the geometric mean over bugs that both found.
     pub factor: Option<f64>,

@@ -11,6 +11,6 @@ mod stores;
 pub mod theory;
 
 pub use experiment::{Experiment, Request};
-pub use numbers::{Availability, latencies};
+pub use numbers::{Availability, Numbers, latencies};
 pub use outcomes::{Mark, OpOutcome};
 pub use stores::{CRDT, LOCAL, RAFT, Run, STORES, Store, TRACED, anti_entropy, give_up};

@@ -4,10 +4,11 @@ use super::experiment::Experiment;
 use super::outcomes::{Mark, OpOutcome};
 use super::stores::Run;
 use faultlab_core::engine::Span;
-use serde_json::{Value, json};
+use serde::Serialize;
+use std::collections::BTreeMap;
 
 /// How many of some operations were answered, rightly or not.
-#[derive(Clone, Copy, serde::Serialize)]
+#[derive(Clone, Copy, Serialize)]
 pub struct Availability {
     pub answered: u64,
     pub asked: u64,
@@ -43,29 +44,55 @@ pub fn latencies(it: &Experiment, run: &Run) -> [Option<Span>; 2] {
     })
 }
 
+/// The run of a store for scripts.
+#[derive(Serialize)]
+pub struct Numbers {
+    store: &'static str,
+    title: &'static str,
+    like: &'static str,
+    pattern: &'static str,
+    verdict: &'static str,
+    digest: String,
+    operations: BTreeMap<&'static str, usize>,
+    minority: Availability,
+    majority: Availability,
+    read_mean_ns: Option<u64>,
+    write_mean_ns: Option<u64>,
+    timeline: Timeline,
+}
+
+/// What a picture needs.
+#[derive(Serialize)]
+struct Timeline {
+    slot_ns: u64,
+    partition_ns: [u64; 2],
+    cut_off: usize,
+    /// Each client has a text with a letter for each slot. The clients that are cut off come first.
+    clients: Vec<String>,
+}
+
 impl Run {
-    pub fn json(&self, it: &Experiment) -> Value {
+    pub fn numbers(&self, it: &Experiment) -> Numbers {
         let [minority, majority] = Availability::of_sides(it, self);
         let [read, write] = latencies(it, self).map(|latency| latency.map(Span::as_nanos));
-        let outcomes = OpOutcome::ALL.map(|outcome| (outcome.word().to_owned(), self.count(outcome).into()));
-        json!({
-            "store": self.store.name,
-            "title": self.store.title,
-            "like": self.store.like,
-            "pattern": self.store.pattern,
-            "verdict": self.report.verdict.word(),
-            "digest": self.report.digest.to_string(),
-            "operations": serde_json::Map::from_iter(outcomes),
-            "minority": minority,
-            "majority": majority,
-            "read_mean_ns": read,
-            "write_mean_ns": write,
-            "timeline": self.timeline(it),
-        })
+        let outcomes = OpOutcome::ALL.map(|outcome| (outcome.word(), self.count(outcome)));
+        Numbers {
+            store: self.store.name,
+            title: self.store.title,
+            like: self.store.like,
+            pattern: self.store.pattern,
+            verdict: self.report.verdict.word(),
+            digest: self.report.digest.to_string(),
+            operations: outcomes.into(),
+            minority,
+            majority,
+            read_mean_ns: read,
+            write_mean_ns: write,
+            timeline: self.timeline(it),
+        }
     }
 
-    /// What a picture needs. Each client has a text with a letter for each slot; the clients that are cut off come first.
-    fn timeline(&self, it: &Experiment) -> Value {
+    fn timeline(&self, it: &Experiment) -> Timeline {
         let mut clients: Vec<u32> = (0..it.clients()).collect();
         clients.sort_unstable_by_key(|client| (it.site(*client), *client));
         let letters = |client: &u32| {
@@ -76,11 +103,11 @@ impl Run {
             }
             String::from_iter(letters)
         };
-        json!({
-            "slot_ns": it.slot().as_nanos(),
-            "partition_ns": [(it.outage().start - it.start()).as_nanos(), (it.outage().end - it.start()).as_nanos()],
-            "cut_off": clients.iter().filter(|client| it.is_cut_off(**client)).count(),
-            "clients": clients.iter().map(letters).collect::<Vec<_>>(),
-        })
+        Timeline {
+            slot_ns: it.slot().as_nanos(),
+            partition_ns: [(it.outage().start - it.start()).as_nanos(), (it.outage().end - it.start()).as_nanos()],
+            cut_off: clients.iter().filter(|client| it.is_cut_off(**client)).count(),
+            clients: clients.iter().map(letters).collect(),
+        }
     }
 }

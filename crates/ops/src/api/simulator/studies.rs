@@ -49,7 +49,7 @@ impl Simulator<'_> {
         }
         let run = store.run_with(self.patterns, &experiment, &experiment.requests(), |plan| plan.run_outline(false));
         let run = run.map_err(|error| Refusal { mistakes: Vec::new(), ..Refusal::of("", &error) })?;
-        Ok(run.json(&experiment))
+        Ok(crate::api::json::value(run.numbers(&experiment)))
     }
 }
 

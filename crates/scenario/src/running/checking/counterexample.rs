@@ -15,22 +15,25 @@ use faultlab_core::engine::{Span, Time};
 const GAPS: [Span; 3] = [Span::from_millis(10), Span::from_micros(100), Span::ZERO];
 
 /// A run that breaks a property.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Serialize)]
 #[non_exhaustive]
 pub struct Counterexample {
     /// The property.
     pub property: &'static str,
     /// What its monitor saw.
+    #[serde(rename = "text")]
     pub seen: String,
     /// The steps after the start of the nodes, in words.
     pub steps: Vec<String>,
     /// The steps after so many repeat for ever. If there are none, nothing can happen any more.
     pub repeats_after: Option<usize>,
     /// Whether the search ruled out a run with fewer steps. For a cycle this is about the steps before it.
+    #[serde(rename = "shortest")]
     pub is_shortest: bool,
     /// Whether these steps break the property only while the clocks stand still. Real clocks may prevent it.
     pub needs_stopped_clocks: bool,
     /// The scenario that takes these steps and expects the violation.
+    #[serde(skip)]
     pub document: Document,
 }
 
