@@ -73,7 +73,7 @@ fn what_is_left_of_every_planted_bug_dies_by_the_same_property() {
     for pattern in patterns::ALL {
         for bug in pattern.bugs() {
             let [with, _] = scenarios(bug);
-            let shrunk = shrink(*pattern, &*with, None, Budget { runs: 60 }, &mut |_| true);
+            let shrunk = shrink(*pattern, &*with, None, Budget { runs: 60, cancellation: None }, &mut |_| true);
             let shrunk = shrunk.unwrap_or_else(|error| panic!("{}: {error}", bug.name));
             assert_eq!(shrunk.property, bug.caught_by, "{}", bug.name);
             let text = shrunk.document.text(&[]);

@@ -31,9 +31,6 @@ pub enum Files {
 
 impl Files {
     /// Reads a file, such as `ping/lesson.md`.
-    ///
-    /// # Errors
-    /// Names the file.
     pub fn text(&self, name: &str) -> Result<String, String> {
         let text = match self {
             Self::Embedded => {
@@ -86,9 +83,6 @@ impl Folder {
     }
 
     /// Reads one of its files.
-    ///
-    /// # Errors
-    /// Names the file.
     pub fn text(&self, name: &str) -> Result<String, String> {
         self.files.text(&format!("{}/{name}", self.lesson.module()))
     }
@@ -116,9 +110,6 @@ impl Folder {
     }
 
     /// A scenario with this version in it.
-    ///
-    /// # Errors
-    /// If there is no such scenario.
     pub fn scene(&self, scenario: &str, version: &str) -> Result<Scene, String> {
         Ok(Scene { name: scenario.into(), text: self.scenario(scenario)?.to_string(), version: version.into() })
     }
@@ -187,9 +178,6 @@ impl Folder {
     }
 
     /// Runs the scenario of a question, and reads the answer off it.
-    ///
-    /// # Errors
-    /// If the question names what there is not.
     pub fn answer(&self, question: &Question) -> Result<String, String> {
         let scene = self.scene(&question.scenario, &question.version)?;
         let shown = Showing { scene, seed: None, page: None }.run(self.lesson)?;

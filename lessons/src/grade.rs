@@ -37,9 +37,6 @@ impl Folder {
     }
 
     /// Has `run` try a version with every check.
-    ///
-    /// # Errors
-    /// If the lesson has a mistake.
     pub fn grade(&self, version: &str, mut run: impl FnMut(Trial) -> Result<Finding, String>) -> Result<Grade, String> {
         let mut grade = Grade::new(self.name());
         for (check, trial) in self.syllabus.check.iter().zip(self.hidden_trials(version)?) {

@@ -134,9 +134,6 @@ pub struct Broke {
 
 impl Trial {
     /// Runs the seeds up to the first that does not pass.
-    ///
-    /// # Errors
-    /// If the lesson's scenario has a mistake.
     pub fn run(&self, lesson: &Lesson) -> Result<Finding, String> {
         let finding = match (self.cases.is_empty(), self.catches.is_empty()) {
             (false, _) => self.try_cases(lesson),
@@ -195,7 +192,9 @@ impl Trial {
 
 /// The least plan that breaks the same property.
 fn small(lesson: &Lesson, plan: &dyn AnyScenario) -> Option<Box<dyn AnyScenario>> {
-    let shrunk = shrink::shrink(lesson.pattern, plan, None, Budget { runs: CANDIDATES }, &mut |_| true).ok()?;
+    let shrunk =
+        shrink::shrink(lesson.pattern, plan, None, Budget { runs: CANDIDATES, cancellation: None }, &mut |_| true)
+            .ok()?;
     lesson.pattern.load("the shrunk plan", &shrunk.document.text(&[])).ok()
 }
 
@@ -255,9 +254,6 @@ impl Showing {
     }
 
     /// Runs it, and also returns the run as the explorer's scripts read it.
-    ///
-    /// # Errors
-    /// As [`run`](Self::run).
     pub fn run_with_block(&self, lesson: &Lesson) -> Result<(Shown, Vec<u8>), String> {
         let (shown, plan, report) = self.play(lesson, true)?;
         Ok((shown, page::explored(&*plan, &report, explorer::block)))

@@ -71,9 +71,6 @@ impl Picture {
     }
 
     /// Runs the scenario and draws it.
-    ///
-    /// # Errors
-    /// If it names what there is not.
     pub fn svg(&self, folder: &Folder) -> Result<String, String> {
         let curves = self.curves.iter().map(|curve| self.measure(folder, curve)).collect::<Result<Vec<_>, _>>()?;
         Ok(self.draw(&curves))

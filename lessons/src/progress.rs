@@ -87,9 +87,6 @@ pub struct Progress {
 
 impl Progress {
     /// Reads the file of this folder; there need not be one. Lines that make no sense, such as those of a conflict, are passed over.
-    ///
-    /// # Errors
-    /// If there is one that cannot be read.
     pub fn read(folder: &Path) -> io::Result<Self> {
         let file = folder.join(FILE);
         let text = match fs::read_to_string(&file) {
@@ -122,9 +119,6 @@ impl Progress {
     }
 
     /// Changes it, and writes the file: whole or not at all.
-    ///
-    /// # Errors
-    /// If it cannot be written.
     pub fn change(&mut self, lesson: &str, change: impl FnOnce(&mut Standing)) -> Result<(), String> {
         change(self.lessons.entry(lesson.to_owned()).or_default());
         self.save()

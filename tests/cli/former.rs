@@ -98,7 +98,8 @@ fn a_test_may_name_a_former_name() {
     assert_eq!(test().must_break("former").property, "present");
     assert_eq!(test().exhaustive().must_break("former").property, "present");
     test().only(&["asserted"]).as_written().check();
-    let shrunk = shrink(&Renamed, &*scenario(""), Some("former"), Budget { runs: 1 }, &mut |_| true);
+    let shrunk =
+        shrink(&Renamed, &*scenario(""), Some("former"), Budget { runs: 1, cancellation: None }, &mut |_| true);
     assert_eq!(shrunk.unwrap().property, "present");
 }
 

@@ -156,7 +156,7 @@ fn stored_outcomes_continue_a_sweep_only_without_a_gap() {
 }
 
 #[test]
-fn a_nemesis_that_would_draw_for_hours_is_refused_or_can_be_cancelled() {
+fn a_nemesis_that_would_draw_for_hours_is_refused() {
     let read = |duration| {
         let text = format!(
             "title = 'N'\npattern = 'echo'\nduration = '{duration}'\nnemesis = {{ kinds = ['crash'], every = '1ms' }}"
@@ -164,9 +164,6 @@ fn a_nemesis_that_would_draw_for_hours_is_refused_or_can_be_cancelled() {
         ops::load(patterns::ALL, Source::new("test.toml", text), &Limits::default()).err().unwrap()
     };
     assert!(read("1000h").message().contains("100 million times"));
-    let token = Cancellation::default();
-    token.cancel();
-    assert!(matches!(token.scope(|| read("30h")), Error::Cancelled));
 }
 
 #[test]
@@ -271,6 +268,15 @@ fn a_token_stops_its_own_operation_and_no_other() {
             assert!(matches!(running.join().unwrap(), Some(Error::Cancelled)));
         });
     }
+}
+
+#[test]
+fn a_token_has_no_effect_once_its_operation_is_over() {
+    let (shop, token) = (load(SHOP, &[]), Cancellation::default());
+    let run = |control: &mut Control| ops::run(&shop, &Default::default(), control).unwrap().digest;
+    let digest = run(&mut Control::default().with_cancellation(token.clone()));
+    token.cancel();
+    assert_eq!([run(&mut Control::default()), shop.plan().run(&Default::default()).digest], [digest; 2]);
 }
 
 #[test]

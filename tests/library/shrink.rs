@@ -98,7 +98,8 @@ fn the_result_and_its_cost_do_not_depend_on_the_number_of_jobs() {
             steps.push(*progress);
             true
         };
-        let (shrunk, cost) = shrink_on(jobs, raft(), &*plan, None, Budget { runs }, &mut watch).unwrap();
+        let (shrunk, cost) =
+            shrink_on(jobs, raft(), &*plan, None, Budget { runs, cancellation: None }, &mut watch).unwrap();
         (shrunk.document.text(&[]), cost, steps)
     };
     for runs in [9, 200] {
@@ -109,7 +110,7 @@ fn the_result_and_its_cost_do_not_depend_on_the_number_of_jobs() {
 /// The browser and programs as nodes have time for few runs.
 #[test]
 fn the_first_runs_take_most_faults_away() {
-    let shrunk = shrink(raft(), &*storm(), None, Budget { runs: 10 }, &mut |_| true).unwrap();
+    let shrunk = shrink(raft(), &*storm(), None, Budget { runs: 10, cancellation: None }, &mut |_| true).unwrap();
     let (before, after) = shrunk.sizes;
     assert!(before.faults > 40 && after.faults * 4 <= before.faults, "{before:?} {after:?}");
 }

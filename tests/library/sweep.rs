@@ -49,6 +49,10 @@ impl AnyScenario for Cursed {
         self.inner.nodes()
     }
 
+    fn with_cancellation(&self, cancellation: Option<&faultlab::ops::Cancellation>) -> Box<dyn AnyScenario> {
+        Box::new(Self { inner: self.inner.with_cancellation(cancellation), seed: self.seed })
+    }
+
     fn run(&self, options: &RunOptions) -> RunReport {
         self.inner.run(options)
     }

@@ -48,7 +48,6 @@ impl<P: Protocol> Copy for Calls<P> {}
 pub struct Linearizable<P: Protocol, M: Model> {
     model: M,
     calls: Calls<P>,
-    limits: Limits,
     recorder: Recorder,
     /// For each client by its number, the processes that it is written down as: one for each operation that it has open
     /// at a time.
@@ -68,19 +67,7 @@ struct Lane {
 impl<P: Protocol, M: Model> Linearizable<P, M> {
     /// A judge by this model.
     pub fn new(model: M, calls: Calls<P>) -> Self {
-        Self {
-            model,
-            calls,
-            limits: Limits::default(),
-            recorder: Recorder::named(M::NAME),
-            lanes: Vec::new(),
-            functions: Vec::new(),
-        }
-    }
-
-    /// The same with other limits.
-    pub fn within(self, limits: Limits) -> Self {
-        Self { limits, ..self }
+        Self { model, calls, recorder: Recorder::named(M::NAME), lanes: Vec::new(), functions: Vec::new() }
     }
 
     /// Gives the operation to a process of the client that has nothing to do. A client that is asked several things at
@@ -164,7 +151,8 @@ impl<P: Protocol, M: Model + Send> Monitor<P> for Linearizable<P, M> {
         if world.stats().ok == 0 {
             findings.untested(NAME, "no operation succeeded");
         }
-        let judgement = linearizable(&self.model, self.recorder.history(), self.limits);
+        let limits = Limits { cancellation: world.cancellation(), ..Limits::default() };
+        let judgement = linearizable(&self.model, self.recorder.history(), limits);
         let judgement = judgement.expect("a pattern asks what its model understands");
         match judgement.verdict {
             Verdict::Pass => {}

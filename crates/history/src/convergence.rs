@@ -13,9 +13,6 @@ use super::story::{Picture, Story};
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// Judges whether the clients of each key agree in the end.
-///
-/// # Errors
-/// The first operation that means nothing to the model.
 pub fn judge<M: Model>(model: &M, history: &History) -> Result<Judgement, BadHistory> {
     let (mut keys, mut unread) = (0, 0);
     for part in parts(model, history)? {

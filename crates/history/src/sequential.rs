@@ -12,6 +12,7 @@ use super::judgement::Judgement;
 use super::linearizability::{Call, Limits, NEVER};
 use super::models::Model;
 use super::models::reading::parts;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 
@@ -25,9 +26,6 @@ struct Thread<'a, O> {
 }
 
 /// Judges whether a history is sequentially consistent.
-///
-/// # Errors
-/// The first operation that means nothing to the model.
 pub fn judge<M: Model>(model: &M, history: &History, limits: Limits) -> Result<Judgement, BadHistory> {
     let (keys, threads) = threads(model, history)?;
     let search = Search { model, threads: &threads, steps: 0, known: OrderedMap::new(), bytes: 0, limits };
@@ -69,7 +67,7 @@ struct Search<'a, 'b, M: Model> {
     /// The positions that were met, by their fingerprints of 128 bits.
     known: OrderedMap<u128, ()>,
     bytes: usize,
-    limits: Limits,
+    limits: Limits<'a>,
 }
 
 /// How far each thread has come, and what each key holds.
@@ -110,7 +108,8 @@ impl<M: Model> Search<'_, '_, M> {
             let next = self.settled(Position { done, states, next: 0 });
             let weight: usize = next.states.iter().map(|state| self.model.weight(state) + size_of::<M::State>()).sum();
             let bytes = self.bytes + way.len() * (weight + next.done.len() * 4);
-            if self.steps >= self.limits.steps || bytes > self.limits.bytes {
+            let is_cancelled = self.limits.cancellation.is_some_and(Cancellation::is_cancelled);
+            if self.steps >= self.limits.steps || bytes > self.limits.bytes || is_cancelled {
                 return Judgement::unknown(format!("the search reached its limits after {} steps", self.steps));
             }
             if self.known.insert(Digest::of(&(&next.done, &next.states)), ()).is_none() {

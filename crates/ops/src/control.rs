@@ -83,7 +83,7 @@ type Callback<'a> = Box<dyn FnMut(Progress<'_>) -> ControlFlow<()> + 'a>;
 #[derive(Default)]
 pub struct Control<'a> {
     pub(crate) limits: Limits,
-    cancellation: Cancellation,
+    pub(crate) cancellation: Option<Cancellation>,
     callback: Option<Callback<'a>>,
 }
 
@@ -98,7 +98,7 @@ impl<'a> Control<'a> {
     /// The same with this token. Once it is cancelled, the operation stops in the middle of its runs and returns [`Error::Cancelled`].
     #[must_use]
     pub fn with_cancellation(self, cancellation: Cancellation) -> Self {
-        Self { cancellation, ..self }
+        Self { cancellation: Some(cancellation), ..self }
     }
 
     /// The same with a callback, which is called on the calling thread.
@@ -110,9 +110,13 @@ impl<'a> Control<'a> {
         Self { callback: Some(Box::new(callback)), ..self }
     }
 
+    fn is_cancelled(&self) -> bool {
+        self.cancellation.as_ref().is_some_and(Cancellation::is_cancelled)
+    }
+
     /// Tells the caller. Nothing is told after a cancellation, since it may come from a run that was cut short.
     pub(crate) fn report(&mut self, progress: Progress<'_>) -> ControlFlow<()> {
-        if self.cancellation.is_cancelled() {
+        if self.is_cancelled() {
             return ControlFlow::Break(());
         }
         self.callback.as_mut().map_or(ControlFlow::Continue(()), |callback| callback(progress))
@@ -134,24 +138,25 @@ impl<'a> Control<'a> {
         parallel::try_each(count, self.limits.threads, work, &mut |_, result| hear(self, result))
     }
 
-    /// Does the work of an operation under the token. Whatever it returns after a cancellation may rest on runs that were cut short.
+    /// Does the work of an operation. Whatever it returns after a cancellation may rest on runs that were cut short.
     pub(crate) fn perform<T>(&mut self, work: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
-        let cancellation = self.cancellation.clone();
-        let result = (!cancellation.is_cancelled()).then(|| cancellation.scope(|| work(self)));
-        result.filter(|_| !cancellation.is_cancelled()).unwrap_or(Err(Error::Cancelled))
+        let result = (!self.is_cancelled()).then(|| work(self));
+        result.filter(|_| !self.is_cancelled()).unwrap_or(Err(Error::Cancelled))
     }
 
-    /// The same for an operation on a scenario, which may have been loaded under wider limits than these.
+    /// The same for an operation on a scenario, which may have been loaded under wider limits than these. `work` gets a scenario whose
+    /// runs have these limits and the token.
     pub(crate) fn perform_on<T>(
         &mut self,
         loaded: &Loaded,
         work: impl FnOnce(&Loaded, &mut Self) -> Result<T>,
     ) -> Result<T> {
         let bounded = loaded.bounded(&self.limits)?;
-        let result = self.perform(|control| work(bounded.as_ref().unwrap_or(loaded), control));
-        if self.cancellation.is_cancelled() {
-            loaded.forget_plan();
-        }
-        result
+        let loaded = bounded.as_ref().unwrap_or(loaded);
+        let cancellable = self.cancellation.as_ref().map(|token| loaded.with_cancellation(token));
+        let result = self.perform(|control| work(cancellable.as_ref().unwrap_or(loaded), control))?;
+        // Only now is it certain that no run of the plan was cut short.
+        cancellable.inspect(|copy| loaded.adopt_plan(copy));
+        Ok(result)
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::{Cancellation, Error, Limits, Result, changes};
 use faultlab_scenario::{AnyPattern, AnyScenario, Catalogue, Class, LimitsTable, Orders, Problem, nearest};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use toml::de::DeTable;
 use toml::{Table, Value};
 
@@ -60,21 +60,15 @@ pub struct Loaded {
     plan: Mutex<Option<Arc<dyn AnyScenario>>>,
     /// How many events the scenario allows, once a limit has asked.
     events: OnceLock<u64>,
+    /// The token of the operation for which this copy was made.
+    pub(crate) cancellation: Option<Cancellation>,
 }
 
 /// Reads a source with the pattern that it names. If it allows more events than `limits` do, one more change lowers them.
 ///
-/// To stop the reading from another thread, call this in the [`scope`](Cancellation::scope) of a token.
-///
 /// # Errors
 /// If the text has mistakes, a change or the variant does not fit it, or the limits forbid it.
 pub fn load(patterns: &Catalogue, source: Source, limits: &Limits) -> Result<Loaded> {
-    let loaded = load_whole(patterns, source, limits);
-    // After a cancellation, the checks of the text may have been cut short.
-    if Cancellation::current().is_cancelled() { Err(Error::Cancelled) } else { loaded }
-}
-
-fn load_whole(patterns: &Catalogue, source: Source, limits: &Limits) -> Result<Loaded> {
     check_size(&source, limits)?;
     if source.seed.is_some_and(|seed| i64::try_from(seed).is_err()) {
         return Err(Error::input("the seed is too large", format!("choose one from 0 to {}", i64::MAX)));
@@ -93,8 +87,16 @@ fn load_whole(patterns: &Catalogue, source: Source, limits: &Limits) -> Result<L
     let pattern = *pattern.expect("a scenario is read by a pattern of the catalogue");
     let variants = file.variants().into_iter().map(str::to_owned).collect();
     let scenario = choose_variant(file, &source)?;
-    let loaded =
-        Loaded { source, pattern, scenario, variants, changed, plan: Mutex::default(), events: OnceLock::new() };
+    let loaded = Loaded {
+        source,
+        pattern,
+        scenario,
+        variants,
+        changed,
+        plan: Mutex::default(),
+        events: OnceLock::new(),
+        cancellation: None,
+    };
     Ok(loaded.bounded(limits)?.unwrap_or(loaded))
 }
 
@@ -136,12 +138,32 @@ impl Loaded {
     pub fn plan(&self) -> Arc<dyn AnyScenario> {
         let Source { seed, class, orders, .. } = self.source;
         let draw = || self.scenario.draw(class, orders, seed.unwrap_or(self.scenario.seed())).into();
-        self.plan.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert_with(draw).clone()
+        self.drawn_plan().get_or_insert_with(draw).clone()
     }
 
-    /// A run that was cancelled leaves a part of a tape, which no later run may replay.
-    pub(crate) fn forget_plan(&self) {
-        *self.plan.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    fn drawn_plan(&self) -> MutexGuard<'_, Option<Arc<dyn AnyScenario>>> {
+        self.plan.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// A copy whose runs this token stops.
+    pub(crate) fn with_cancellation(&self, token: &Cancellation) -> Self {
+        Self {
+            source: self.source.clone(),
+            pattern: self.pattern,
+            scenario: self.scenario.with_cancellation(Some(token)),
+            variants: self.variants.clone(),
+            changed: self.changed.clone(),
+            plan: self.drawn_plan().as_ref().map(|plan| plan.with_cancellation(Some(token)).into()).into(),
+            events: self.events.clone(),
+            cancellation: Some(token.clone()),
+        }
+    }
+
+    /// Takes over the plan of such a copy, with the tape and the findings of its runs.
+    pub(crate) fn adopt_plan(&self, copy: &Self) {
+        if let Some(plan) = &*copy.drawn_plan() {
+            *self.drawn_plan() = Some(plan.with_cancellation(None).into());
+        }
     }
 
     /// The same with fewer events, if it allows more than the limits do.

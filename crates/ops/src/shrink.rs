@@ -31,7 +31,7 @@ pub fn shrink(loaded: &Loaded, options: &Options, control: &mut Control) -> Resu
         let stricter = plan.shrinking_pattern();
         let pattern = stricter.as_deref().unwrap_or(loaded.pattern());
         let threads = control.limits.threads;
-        let budget = Budget { runs: options.runs };
+        let budget = Budget { runs: options.runs, cancellation: loaded.cancellation.as_ref() };
         let mut watch = |progress: &shrink::Progress| control.report(Progress::Shrinking(progress)).is_continue();
         let found = shrink::shrink_on(threads, pattern, &*plan, options.property.as_deref(), budget, &mut watch);
         match found {

@@ -34,9 +34,6 @@ impl Difference {
 }
 
 /// Compares two traces in the format of [`jsonl`](super::jsonl).
-///
-/// # Errors
-/// If one of them cannot be read.
 pub fn diff(left: impl BufRead, right: impl BufRead) -> io::Result<Difference> {
     let (mut left, mut right) = (Values::new(left), Values::new(right));
     let mut difference = Difference::default();

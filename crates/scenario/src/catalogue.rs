@@ -20,6 +20,7 @@ use super::running::story::Story;
 use super::running::weak::WeakSetting;
 use faultlab_check::Property;
 use faultlab_check::exhaustive::{Options, Progress};
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::trace::{NodeInfo, RecordId};
 use faultlab_core::engine::{Span, Time};
 use faultlab_report::failure::Failure;
@@ -165,6 +166,9 @@ pub trait AnyScenario: Send + Sync {
     fn explicit(&self, targets: &[Vec<Vec<String>>]) -> Document;
     /// The kinds of its faults, each once.
     fn faults(&self) -> Vec<&'static str>;
+    /// The same scenario with this token in the limits of its runs, and of the runs of its plans and variants. It keeps what it has
+    /// learnt from runs so far.
+    fn with_cancellation(&self, cancellation: Option<&Cancellation>) -> Box<dyn AnyScenario>;
     /// Runs it.
     fn run(&self, options: &RunOptions) -> RunReport;
     /// Runs it, and measures its [call graph](RunReport::graph) even without a trace.

@@ -73,9 +73,6 @@ pub trait ToJson {
     }
 
     /// Takes over what the function has made of an argument that it may change.
-    ///
-    /// # Errors
-    /// If that has another shape.
     fn update(&mut self, _value: &Value) -> Result<(), Mismatch> {
         Ok(())
     }
@@ -84,9 +81,6 @@ pub trait ToJson {
 /// A type that it may also return or change.
 pub trait FromJson: ToJson + Sized {
     /// Reads a value.
-    ///
-    /// # Errors
-    /// If it has another shape.
     fn from_json(value: &Value) -> Result<Self, Mismatch>;
 
     /// Becomes a value. For a list that may be its difference from this one.

@@ -49,9 +49,6 @@ const PRINTED: usize = 20;
 /// What runs an answer.
 pub trait Program {
     /// Hands over a request. Returns the lines that the answer has printed, if any, and the reply as the last line.
-    ///
-    /// # Errors
-    /// If no reply came.
     fn call(&mut self, request: &str) -> Result<String, Stopped>;
 }
 

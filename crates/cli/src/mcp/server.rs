@@ -270,7 +270,7 @@ impl Server {
         let call = Call { input, shared: Arc::clone(&self.shared), search_until, cancellation: cancellation.clone() };
         let events = self.events.clone();
         let started = spawn(move || {
-            let answer = panic::catch_unwind(AssertUnwindSafe(|| call.cancellation.scope(|| (tool.answer)(&call))));
+            let answer = panic::catch_unwind(AssertUnwindSafe(|| (tool.answer)(&call)));
             let answer = answer.unwrap_or_else(|panic| Err(our_fault(&panic_text(&*panic))));
             let _ = events.send(Event::Done { queue, answer });
         });

@@ -1,18 +1,11 @@
 //! Stopping long work from another thread.
-//!
-//! The loops that take long, such as a run or the search for a legal order, lie below released traits and structs that cannot carry one
-//! more argument. So the token belongs to the thread for the time of a [`scope`](Cancellation::scope), and those loops ask for the
-//! [`current`](Cancellation::current) one. A loop that finds it cancelled ends as if it had reached a limit.
 
-use std::cell::RefCell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-thread_local! {
-    static CURRENT: RefCell<Cancellation> = RefCell::default();
-}
-
 /// A token that stops the operation to which it was given, and no other. Its clones share one state, so another thread can cancel it.
+///
+/// A run or a search has it among its limits, and ends as if it had reached one of the others. Its result must then be discarded.
 #[derive(Clone, Debug, Default)]
 pub struct Cancellation(Arc<AtomicBool>);
 
@@ -27,24 +20,13 @@ impl Cancellation {
     pub fn is_cancelled(&self) -> bool {
         self.0.load(Ordering::Relaxed)
     }
+}
 
-    /// The token of the work that this thread does. Outside of a scope it is one that nobody cancels.
-    pub fn current() -> Self {
-        CURRENT.with_borrow(Self::clone)
-    }
-
-    /// Does some work with this token as the current one. If it is cancelled meanwhile, the result is incomplete and must be discarded.
-    pub fn scope<T>(&self, work: impl FnOnce() -> T) -> T {
-        let _outer = Restore(CURRENT.replace(self.clone()));
-        work()
+/// A token is equal only to its clones.
+impl PartialEq for Cancellation {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
     }
 }
 
-/// Makes a token the current one again when a scope ends, also by a panic.
-struct Restore(Cancellation);
-
-impl Drop for Restore {
-    fn drop(&mut self) {
-        CURRENT.set(self.0.clone());
-    }
-}
+impl Eq for Cancellation {}

@@ -4,6 +4,7 @@ use super::fault::{Fault, Targets};
 use super::node_fault::NodeSettings;
 use super::workload::{Asking, Load};
 use crate::actor::{Actor, Protocol};
+use crate::engine::cancel::Cancellation;
 use crate::engine::distribution::Distribution;
 use crate::engine::network::order::Order;
 use crate::engine::network::pipe::Bandwidth;
@@ -120,7 +121,7 @@ impl<P: Protocol> Cluster<P> {
 }
 
 /// What a run may use before it is stopped with the verdict `unknown`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// How many events are handled.
     pub events: u64,
@@ -128,11 +129,13 @@ pub struct Limits {
     pub in_flight: u32,
     /// How many inputs may wait at a busy or paused node; what exceeds it is dropped and counted.
     pub inbox: u32,
+    /// A token by which another thread can stop it.
+    pub cancellation: Option<Cancellation>,
 }
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { events: 50_000_000, in_flight: MAX_IN_FLIGHT, inbox: 10_000 }
+        Self { events: 50_000_000, in_flight: MAX_IN_FLIGHT, inbox: 10_000, cancellation: None }
     }
 }
 

@@ -7,9 +7,6 @@ use super::Kind;
 use std::borrow::Cow;
 
 /// The number that a word is, in its one form.
-///
-/// # Errors
-/// What is wrong with it, in a sentence.
 pub(super) fn number(word: &str) -> Result<Kind<'_>, String> {
     // An `N` after a whole number says that it may be large; most are not.
     let whole = word.strip_suffix('N').unwrap_or(word);

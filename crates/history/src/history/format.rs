@@ -64,9 +64,6 @@ fn is_json(object: &str) -> bool {
 
 impl History {
     /// Reads a history, in the format given or in the one that it shows.
-    ///
-    /// # Errors
-    /// The first thing that cannot be read or cannot have happened, with its line.
     pub fn read(text: &str, format: Option<Format>) -> Result<Self, BadHistory> {
         Recording::read(text, format).map(|recording| recording.history)
     }

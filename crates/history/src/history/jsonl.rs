@@ -160,9 +160,6 @@ pub(super) fn plain(error: &serde_json::Error) -> String {
 }
 
 /// Writes a history.
-///
-/// # Errors
-/// If it cannot be written.
 pub fn write(history: &History, out: &mut impl Write) -> io::Result<()> {
     let mut bytes = Vec::new();
     let head = Head {

@@ -24,9 +24,6 @@ pub struct Incident {
 
 impl Recording {
     /// Reads a recording, in the format given or in the one that the text shows.
-    ///
-    /// # Errors
-    /// The first thing that cannot be read or cannot have happened, with its line.
     pub fn read(text: &str, format: Option<Format>) -> Result<Self, BadHistory> {
         let format = format.map_or_else(|| Format::detect(text), Ok)?;
         if format == Format::Jsonl && etcd::shows(text) {

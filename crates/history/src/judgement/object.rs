@@ -115,9 +115,6 @@ fn starting(any: AnyModel, request: &Request) -> Result<Starting<AnyModel>, BadH
 }
 
 /// Judges whether a history is linearizable.
-///
-/// # Errors
-/// The first operation that means nothing to the model.
 pub fn linearizable<M: Model>(model: &M, history: &History, limits: Limits) -> Result<Judgement, BadHistory> {
     let (answer, doubt) = linearizability::examine(model, history, limits)?;
     Ok(match answer {

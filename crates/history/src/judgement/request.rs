@@ -4,6 +4,7 @@ use super::Consistency;
 use crate::history::Datum;
 use crate::linearizability::Limits;
 use crate::transactions::{Level, Visibility};
+use faultlab_core::engine::cancel::Cancellation;
 
 /// How operations on several objects are told apart.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -49,6 +50,8 @@ pub struct Request {
     pub keys: Keys,
     /// Whether the assessment must hold the history, even where it is judged without one.
     pub history: bool,
+    /// A token by which another thread can stop the search.
+    pub cancellation: Option<Cancellation>,
 }
 
 impl Request {
@@ -112,8 +115,8 @@ impl Request {
     }
 
     /// The limits of a search for a legal order.
-    pub(crate) fn limits(&self) -> Limits {
+    pub(crate) fn limits(&self) -> Limits<'_> {
         let defaults = Limits::default();
-        Limits { steps: self.budget.unwrap_or(defaults.steps), ..defaults }
+        Limits { steps: self.budget.unwrap_or(defaults.steps), cancellation: self.cancellation.as_ref(), ..defaults }
     }
 }

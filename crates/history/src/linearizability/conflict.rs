@@ -105,7 +105,8 @@ impl<'a, M: Model> Trials<'a, M> {
     }
 
     fn is_illegal(&mut self, trial: &[Call<'_, M::Op>]) -> bool {
-        let mut budget = Budget::from(Limits { steps: self.left, bytes: Limits::default().bytes / 4 });
+        let mut budget =
+            Budget::from(Limits { steps: self.left, bytes: Limits::default().bytes / 4, cancellation: None });
         let found = settle::find(self.model, trial, &mut budget);
         // A trial costs at least its own length.
         self.left = budget.steps.saturating_sub(trial.len() as u64);

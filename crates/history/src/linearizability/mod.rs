@@ -49,17 +49,11 @@ pub enum Linearizability {
 }
 
 /// Checks a history.
-///
-/// # Errors
-/// The first operation that means nothing to the model.
 pub fn check<M: Model>(model: &M, history: &History, limits: Limits) -> Result<Linearizability, BadHistory> {
     examine(model, history, limits).map(|(answer, _)| answer)
 }
 
 /// Checks a history. If the answer is unknown, the doubt says why.
-///
-/// # Errors
-/// The first operation that means nothing to the model.
 pub fn examine<M: Model>(
     model: &M,
     history: &History,

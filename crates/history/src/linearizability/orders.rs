@@ -45,9 +45,6 @@ pub enum Reach {
 }
 
 /// Searches for the order of each key.
-///
-/// # Errors
-/// The first operation that means nothing to the model.
 pub fn orders<M: Model>(model: &M, history: &History, limits: Limits) -> Result<Vec<Order>, BadHistory> {
     let parts = parts(model, history)?;
     let mut left = limits.steps;

@@ -138,7 +138,6 @@ impl<'a> Search<'a> {
     }
 
     fn run(&mut self, budget: &Budget) -> Settled {
-        let cancellation = Cancellation::current();
         let (mut clocks, mut number) = (Clocks::default(), 0);
         let mut steps = Vec::new();
         while self.takes.left > 0 {
@@ -146,7 +145,7 @@ impl<'a> Search<'a> {
             self.possible(clocks, &mut steps);
             self.steps += 1 + steps.len() as u64;
             let is_spent = self.steps >= budget.steps || self.memo.bytes() > budget.bytes || self.memo.is_full();
-            if is_spent || cancellation.is_cancelled() {
+            if is_spent || budget.cancellation.is_some_and(Cancellation::is_cancelled) {
                 return Settled::Exhausted;
             }
             let next = (number..)

@@ -46,17 +46,18 @@ pub const NEVER: u32 = u32::MAX;
 
 /// How far a search may go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
+pub struct Limits<'a> {
     /// How often it may try to place an operation.
     pub steps: u64,
     /// How many bytes its memory of positions may take.
     pub bytes: usize,
+    pub cancellation: Option<&'a Cancellation>,
 }
 
-impl Default for Limits {
+impl Default for Limits<'_> {
     /// A few seconds, and a quarter of a gigabyte.
     fn default() -> Self {
-        Self { steps: 20_000_000, bytes: 256 << 20 }
+        Self { steps: 20_000_000, bytes: 256 << 20, cancellation: None }
     }
 }
 
@@ -84,18 +85,19 @@ pub fn search<M: Model>(model: &M, calls: &[Call<'_, M::Op>], limits: &mut Limit
 
 /// What searches may still use, and how far the last one came that found no order.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Budget {
+pub(super) struct Budget<'a> {
     pub(super) steps: u64,
     pub(super) bytes: usize,
+    pub(super) cancellation: Option<&'a Cancellation>,
     /// The operation that ends first among those that were never placed.
     pub(super) reached: Option<u32>,
     /// Whether there is certainly no order, but the limits ended the search for the operation at fault.
     pub(super) cut_short: bool,
 }
 
-impl From<Limits> for Budget {
-    fn from(limits: Limits) -> Self {
-        Self { steps: limits.steps, bytes: limits.bytes, reached: None, cut_short: false }
+impl<'a> From<Limits<'a>> for Budget<'a> {
+    fn from(Limits { steps, bytes, cancellation }: Limits<'a>) -> Self {
+        Self { steps, bytes, cancellation, reached: None, cut_short: false }
     }
 }
 
@@ -161,7 +163,6 @@ impl<'a, T: Object> Search<'a, T> {
     }
 
     fn run(&mut self, budget: &Budget) -> Found {
-        let cancellation = Cancellation::current();
         let initial = self.object.initial();
         self.settle(&initial, 0);
         let mut position = self.remember(initial).expect("nothing is known yet");
@@ -189,7 +190,7 @@ impl<'a, T: Object> Search<'a, T> {
             };
             self.steps += tried;
             let is_spent = self.steps >= budget.steps || self.memo.bytes() > budget.bytes || self.memo.is_full();
-            if is_spent || cancellation.is_cancelled() {
+            if is_spent || budget.cancellation.is_some_and(Cancellation::is_cancelled) {
                 return Found::Exhausted;
             }
             match next.and_then(|state| self.place(choice, state, position)) {

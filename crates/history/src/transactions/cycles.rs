@@ -7,9 +7,10 @@
 //! A budget bounds the searches. What was cut short is said, and no verdict is drawn from it.
 
 use super::anomaly::{Anomaly, Clock, Dependency, Shape};
+use super::budget::{Budget, OutOfBudget};
 use super::inference::Edge;
 use super::pattern::{Extent, Pattern};
-use super::web::{OutOfBudget, Walk, Web};
+use super::web::{Walk, Web};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// A cycle: each edge begins where the one before it ends, and the last ends where the first begins.
@@ -29,7 +30,7 @@ pub(super) struct Found {
 }
 
 /// Looks for cycles of every shape, with the orders in `clocks`.
-pub(super) fn search(transactions: usize, edges: &[Edge], clocks: &[Clock], examples: usize, budget: u64) -> Found {
+pub(super) fn search(transactions: usize, edges: &[Edge], clocks: &[Clock], examples: usize, budget: Budget) -> Found {
     let mut found = Found::default();
     let core = core(transactions, edges);
     let mut budget = budget;
@@ -63,7 +64,7 @@ pub(super) fn contradictions(
     edges: &[Edge],
     (clock, shape): (Clock, Shape),
     examples: usize,
-    budget: &mut u64,
+    budget: &mut Budget,
 ) -> Found {
     let mut found = Found::default();
     let pattern = Pattern { clock, shape, extent: Extent::AtMost };
@@ -132,7 +133,7 @@ fn classify(clock: Clock, edges: &[Edge]) -> Anomaly {
 }
 
 /// Looks for cycles of one pattern, one for each component.
-fn search_pattern(core: &[Edge], pattern: Pattern, examples: usize, budget: &mut u64, found: &mut Found) {
+fn search_pattern(core: &[Edge], pattern: Pattern, examples: usize, budget: &mut Budget, found: &mut Found) {
     let edges: Vec<Edge> = core.iter().filter(|edge| pattern.allows(edge.why)).copied().collect();
     let web = Web::new(edges);
     let mut walk = Walk::new(web.points.len());

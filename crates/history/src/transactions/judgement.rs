@@ -21,9 +21,6 @@ pub fn judge_recorded(
 }
 
 /// Judges a text in EDN. Returns how many transactions there are, too.
-///
-/// # Errors
-/// The first thing that cannot be read or cannot have happened, with its line.
 pub fn judge_edn(text: &str, workload: Workload, request: &Request) -> Result<(usize, Judgement), BadHistory> {
     let history = edn::read(text, Some(workload))?;
     Ok((history.transactions.len(), judgement(history, request)?))
@@ -45,7 +42,7 @@ fn at_level(history: &History, request: &Request) -> (Report, Judgement) {
     let defaults = Options::default();
     let budget = request.budget.unwrap_or(defaults.budget);
     let level = request.visibility.map_or(request.isolation, Visibility::base);
-    let options = Options { level, budget, ..defaults };
+    let options = Options { level, budget, cancellation: request.cancellation.as_ref(), ..defaults };
     let mut report = check(history, &options);
     let forbids =
         |anomaly| request.visibility.map_or(isolation::rules_out(anomaly, level), |level| level.forbids(anomaly));

@@ -19,6 +19,7 @@
 //! differences from Elle.
 
 pub mod anomaly;
+mod budget;
 pub mod builder;
 mod cycles;
 pub mod edn;
@@ -52,13 +53,15 @@ pub use report::Report;
 pub use visibility::Visibility;
 
 use super::history::BadHistory;
+use budget::Budget;
+use faultlab_core::engine::cancel::Cancellation;
 use inference::{Inference, Writes};
 use reasons::Reasons;
 use versions::Orders;
 
 /// How to judge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Options {
+pub struct Options<'a> {
     /// What the history is made of; without it, the first operation that tells decides.
     pub workload: Option<Workload>,
     /// The level that is demanded.
@@ -71,9 +74,10 @@ pub struct Options {
     pub examples: usize,
     /// How many steps the search for cycles may take before the verdict is unknown.
     pub budget: u64,
+    pub cancellation: Option<&'a Cancellation>,
 }
 
-impl Default for Options {
+impl Default for Options<'_> {
     fn default() -> Self {
         Self {
             workload: None,
@@ -82,11 +86,16 @@ impl Default for Options {
             realtime: true,
             examples: 3,
             budget: 50_000_000,
+            cancellation: None,
         }
     }
 }
 
-impl Options {
+impl Options<'_> {
+    fn budget(&self) -> Budget<'_> {
+        Budget { steps: self.budget, cancellation: self.cancellation }
+    }
+
     /// The orders that count.
     fn clocks(&self) -> Vec<Clock> {
         let mut clocks = vec![Clock::Data];
@@ -131,7 +140,7 @@ pub fn check(history: &History, options: &Options) -> Report {
     if clocks.contains(&Clock::Realtime) {
         orders::realtime(history, &mut inference);
     }
-    let (examples, budget) = (options.examples, options.budget);
+    let (examples, budget) = (options.examples, options.budget());
     let mut orders = registers.map(Orders::new);
     let mut found = match &mut orders {
         Some(orders) => orders.search(&inference.edges, &clocks, examples, budget),

@@ -11,11 +11,10 @@
 //! about linear where registers are used for a while and then replaced by new ones.
 
 use super::anomaly::{Dependency, Shape};
+use super::budget::{Budget, OutOfBudget};
 use super::history::Txn;
 use super::inference::Edge;
 use super::versions::{INITIAL, Premise, Registers};
-use super::web::OutOfBudget;
-use faultlab_core::engine::cancel::Cancellation;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -183,7 +182,7 @@ pub(super) fn pairs(
     registers: &Registers,
     edges: &[Edge],
     premise: Premise,
-    budget: &mut u64,
+    budget: &mut Budget,
 ) -> Result<Vec<Reached>, OutOfBudget> {
     let states = states(premise.shape);
     let Some(line) = Line::new(registers.transactions, edges, premise.shape) else { return Ok(Vec::new()) };
@@ -197,12 +196,8 @@ pub(super) fn pairs(
         seeded: vec![false; line.nodes.len()],
         found: Vec::new(),
     };
-    let cancellation = Cancellation::current();
     for rule in rules(premise.shape) {
         for block in 0..sequence.versions.len().div_ceil(BITS) {
-            if cancellation.is_cancelled() {
-                return Err(OutOfBudget);
-            }
             flow.run(block * BITS, *rule, budget)?;
         }
     }
@@ -225,7 +220,7 @@ struct Flow<'a> {
 
 impl Flow<'_> {
     /// Follows the versions from the place `base` of the sequence.
-    fn run(&mut self, base: usize, rule: Rule, budget: &mut u64) -> Result<(), OutOfBudget> {
+    fn run(&mut self, base: usize, rule: Rule, budget: &mut Budget) -> Result<(), OutOfBudget> {
         let versions = &self.sequence.versions[base..self.sequence.versions.len().min(base + BITS)];
         let (mut start, mut end) = (usize::MAX, 0);
         for version in versions {
@@ -235,7 +230,7 @@ impl Flow<'_> {
             start = start.min(place);
             end = end.max(self.sequence.last[version.key.0 as usize] as usize);
         }
-        *budget = budget.checked_sub((end - start) as u64 / 8 + 1).ok_or(OutOfBudget)?;
+        budget.spend((end - start) as u64 / 8 + 1)?;
         for place in start..=end {
             let seeded = std::mem::take(&mut self.seeded[place]);
             let mut set = std::mem::take(&mut self.sets[place]);

@@ -10,6 +10,7 @@
 //! Only otherwise the premises are tried one after the other, from the weakest on, to find out which levels are ruled out.
 
 use super::anomaly::{Anomaly, Clock, Dependency, Shape};
+use super::budget::Budget;
 use super::cycles::{self, Found};
 use super::history::{History, Key, Txn};
 use super::inference::{Edge, PROVED};
@@ -173,7 +174,7 @@ impl Orders {
     }
 
     /// Draws all conclusions from a premise, until there are no more or until they contradict each other.
-    fn saturate(&mut self, premise: Premise, proved: &[Edge], examples: usize, budget: &mut u64) -> Found {
+    fn saturate(&mut self, premise: Premise, proved: &[Edge], examples: usize, budget: &mut Budget) -> Found {
         loop {
             self.round += 1;
             let edges = self.edges(premise, proved, self.round);
@@ -200,7 +201,7 @@ impl Orders {
     }
 
     /// Looks for contradictions, with the orders in `clocks`; `proved` are the dependencies that need no premise.
-    pub(super) fn search(&mut self, proved: &[Edge], clocks: &[Clock], examples: usize, mut budget: u64) -> Found {
+    pub(super) fn search(&mut self, proved: &[Edge], clocks: &[Clock], examples: usize, mut budget: Budget) -> Found {
         let strongest = Premise { clock: clocks.last().copied().unwrap_or(Clock::Data), shape: Shape::G2Item };
         let first = self.saturate(strongest, proved, examples, &mut budget);
         let mut all = Found::default();

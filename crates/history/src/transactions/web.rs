@@ -3,15 +3,12 @@
 //! A breadth-first search from each edge that the pattern demands finds the shortest way back. It walks over pairs of a
 //! transaction and what the pattern remembers of the way.
 
+use super::budget::{Budget, OutOfBudget};
 use super::inference::Edge;
 use super::pattern::{Pattern, STATES};
-use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::OrderedSet;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
-
-/// The search took as many steps as it may.
-pub(super) struct OutOfBudget;
 
 /// The strongly connected components of a graph, with their inner edges only.
 pub(super) struct Web {
@@ -80,17 +77,13 @@ impl Web {
         starts: &[Edge],
         pattern: Pattern,
         walk: &mut Walk,
-        budget: &mut u64,
+        budget: &mut Budget,
     ) -> Result<Option<Vec<Edge>>, OutOfBudget> {
         /// Further starts rarely shorten a cycle once so many have led to one.
         const ENOUGH: usize = 100;
         let mut best: Option<Vec<Edge>> = None;
         let mut successes = 0;
-        let cancellation = Cancellation::current();
         for start in starts {
-            if cancellation.is_cancelled() {
-                return Err(OutOfBudget);
-            }
             let limit = best.as_ref().map_or(usize::MAX, |best| best.len() - 1);
             if limit < 2 || successes == ENOUGH {
                 break;
@@ -129,7 +122,7 @@ impl Walk {
         start: Edge,
         pattern: Pattern,
         limit: usize,
-        budget: &mut u64,
+        budget: &mut Budget,
     ) -> Result<Option<Vec<Edge>>, OutOfBudget> {
         let home = start.from;
         self.round += 1;
@@ -145,7 +138,7 @@ impl Walk {
             }
             let (point, state) = (pair as usize / STATES, (pair as usize % STATES) as u8);
             for (place, edge) in web.leaving(point) {
-                *budget = budget.checked_sub(1).ok_or(OutOfBudget)?;
+                budget.spend(1)?;
                 let Some(next) = pattern.step(state, edge.why) else { continue };
                 if edge.to == home {
                     if pattern.closes(start.why, next, edge.why) {

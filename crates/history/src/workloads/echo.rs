@@ -13,9 +13,6 @@ use faultlab_core::engine::trace::Outcome;
 pub const NAME: &str = "echo";
 
 /// Judges whether every answer is what was sent.
-///
-/// # Errors
-/// The first operation that is no `echo`.
 pub fn judge(history: &History) -> Result<Judgement, BadHistory> {
     let (mut different, mut unanswered) = (Class::wrong("different"), Class::wrong("unanswered"));
     for (place, operation) in (0..).zip(&history.operations) {

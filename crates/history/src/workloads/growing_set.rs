@@ -124,9 +124,6 @@ pub fn judge(history: &History) -> Result<Judgement, BadHistory> {
 }
 
 /// Judges whether everything that is known to be in the set is in the last read of every process.
-///
-/// # Errors
-/// As [`judge`].
 pub fn judge_everywhere(history: &History) -> Result<Judgement, BadHistory> {
     each_key(history, |history| {
         let mut last = closing_reads(history);
@@ -210,9 +207,6 @@ fn kept(history: &History, contents: Contents<'_>, last: &[u32], doubt: &str) ->
 }
 
 /// Judges whether the last read has everything that was acknowledged before it, and nothing that was not added.
-///
-/// # Errors
-/// As [`judge`].
 pub fn judge_final(history: &History) -> Result<Judgement, BadHistory> {
     each_key(history, judge_final_one)
 }

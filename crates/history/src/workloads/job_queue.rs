@@ -50,9 +50,6 @@ struct Queue<'a> {
 }
 
 /// Judges whether every job was delivered until it was done, and none was invented.
-///
-/// # Errors
-/// The first operation that means nothing to such a queue.
 pub fn judge(history: &History) -> Result<Judgement, BadHistory> {
     each_key(history, judge_one)
 }

@@ -41,9 +41,6 @@ impl Attempt<'_> {
 }
 
 /// Judges whether one owner at a time held the lock, and whether its tokens grew.
-///
-/// # Errors
-/// The first operation that means nothing to such a lock.
 pub fn judge(history: &History) -> Result<Judgement, BadHistory> {
     each_key(history, judge_one)
 }

@@ -87,9 +87,6 @@ fn passages(history: &History) -> Result<(OrderedMap<&Datum, Passage>, Emptying)
 }
 
 /// Judges whether what was enqueued came out.
-///
-/// # Errors
-/// The first operation that means nothing to a queue.
 pub fn total(history: &History) -> Result<Judgement, BadHistory> {
     each_key(history, total_one)
 }
@@ -173,9 +170,6 @@ impl Emptying {
 }
 
 /// Judges whether a queue without order is linearizable.
-///
-/// # Errors
-/// The first operation that means nothing to such a queue.
 pub fn unordered(history: &History, limits: Limits) -> Result<Judgement, BadHistory> {
     let parts = parts(&UnorderedQueue, history)?;
     let is_empty = |call: &Call<'_, Op>| call.op == Op::Dequeue && call.seen == Some(&Datum::Nil);

@@ -1,6 +1,6 @@
 //! An import checks itself: it runs the scenario beside what was recorded, and tries another value for each guess.
 
-use crate::{Control, Error, Limits, Result, Source, load};
+use crate::{Cancellation, Control, Error, Limits, Result, Source, load};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
 use faultlab_core::sim::End;
@@ -117,12 +117,16 @@ pub fn verify(patterns: &Catalogue, imported: &Imported, control: &mut Control) 
         let guesses = if trial.is_some() { imported.guesses() } else { Vec::new() };
         let replay = imported.recorded().and_then(|_| imported.replay());
         let texts: Vec<&String> = trial.iter().chain(guesses.iter().map(|guess| &guess.trial)).chain(&replay).collect();
-        let limits = control.limits;
+        let (limits, token) = (control.limits, control.cancellation.clone());
         let mut all = Vec::new();
-        control.each(texts.len(), &|number| simulate(patterns, texts[number], &limits), &mut |control, seen| {
-            all.push(seen?);
-            control.step(all.len(), Some(texts.len()))
-        })?;
+        control.each(
+            texts.len(),
+            &|number| simulate(patterns, texts[number], &limits, token.as_ref()),
+            &mut |control, seen| {
+                all.push(seen?);
+                control.step(all.len(), Some(texts.len()))
+            },
+        )?;
         let simulated = replay.and_then(|_| all.pop());
         let comparison =
             imported.recorded().zip(simulated).map(|(recorded, simulated)| Comparison { recorded, simulated });
@@ -132,9 +136,9 @@ pub fn verify(patterns: &Catalogue, imported: &Imported, control: &mut Control) 
     })
 }
 
-fn simulate(patterns: &Catalogue, text: &str, limits: &Limits) -> Result<Seen> {
+fn simulate(patterns: &Catalogue, text: &str, limits: &Limits, token: Option<&Cancellation>) -> Result<Seen> {
     let loaded = load(patterns, Source::new("the imported scenario", text), limits)?;
-    let report = loaded.scenario().run(&RunOptions::default());
+    let report = loaded.scenario().with_cancellation(token).run(&RunOptions::default());
     if report.end == End::EventLimit {
         let message = "the imported scenario reaches the limit of events, so it cannot be checked";
         return Err(Error::input(message, "import it with --no-check"));

@@ -78,7 +78,7 @@ pub struct Ruling {
 pub fn judge(input: Input, options: &Options, control: &mut Control) -> Result<Ruling> {
     control.perform(|control| {
         let Input { name, jepsen, content } = input;
-        let request = request(options)?;
+        let request = Request { cancellation: control.cancellation.clone(), ..request(options)? };
         let ruling = match content {
             Content::Text(text) => judge_text(&name, &text, &jepsen, request, options, control)?,
             Content::Recording(recording) => {

@@ -41,6 +41,7 @@ pub(super) struct Subject {
     pub(super) complete: Table,
     /// Its nodes, each in its zone and on its machine.
     pub(super) nodes: Vec<NodeInfo>,
+    cancellation: Option<Cancellation>,
 }
 
 impl fmt::Debug for Subject {
@@ -57,7 +58,8 @@ impl Subject {
         written.remove("variants");
         let complete = complete(loaded.scenario());
         let nodes = loaded.scenario().placement();
-        Ok(Self { name: source.name.clone(), pattern: loaded.pattern(), written, complete, nodes })
+        let cancellation = loaded.cancellation.clone();
+        Ok(Self { name: source.name.clone(), pattern: loaded.pattern(), written, complete, nodes, cancellation })
     }
 
     pub(super) fn without(&self, tables: &[&str]) -> Self {
@@ -70,7 +72,7 @@ impl Subject {
     pub(super) fn with(&self, changes: &[String]) -> Result<Self> {
         let scenario = self.read(changes)?;
         let (complete, nodes) = (complete(&*scenario), scenario.placement());
-        Ok(Self { name: self.name.clone(), pattern: self.pattern, written: self.table(changes)?, complete, nodes })
+        Ok(Self { written: self.table(changes)?, complete, nodes, ..self.clone() })
     }
 
     /// The file with these changes.
@@ -80,10 +82,11 @@ impl Subject {
 
     pub(super) fn read(&self, changes: &[String]) -> Result<Box<dyn AnyScenario>> {
         // Reading can take longer than the run, so a search that is cancelled must not go on with it.
-        if Cancellation::current().is_cancelled() {
+        if self.cancellation.as_ref().is_some_and(Cancellation::is_cancelled) {
             return Err(Error::Cancelled);
         }
-        Ok(load_table(&[self.pattern], &self.name, &self.table(changes)?, changes)?.0)
+        let (scenario, _) = load_table(&[self.pattern], &self.name, &self.table(changes)?, changes)?;
+        Ok(scenario.with_cancellation(self.cancellation.as_ref()))
     }
 
     pub(super) fn run(&self, changes: &[String], seed: Option<u64>) -> Result<RunReport> {

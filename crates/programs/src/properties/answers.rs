@@ -153,9 +153,14 @@ impl Answers {
     }
 
     /// The worst judgement under all isolation levels.
-    fn judgement(&self) -> Result<Judgement, BadHistory> {
+    fn judgement(&self, world: &World<Msg>) -> Result<Judgement, BadHistory> {
         let subject = Subject::named(promise(self.kind).1).expect("every workload has a model");
-        let judge = |level: &Request| subject.judge(self.recorder.history(), level);
+        let judge = |level: &Request| {
+            subject.judge(
+                self.recorder.history(),
+                &Request { cancellation: world.cancellation().cloned(), ..level.clone() },
+            )
+        };
         let all = self.levels.iter().map(judge).collect::<Result<Vec<_>, _>>()?;
         let rank = |judgement: &Judgement| (judgement.verdict == Verdict::Fail, judgement.verdict == Verdict::Unknown);
         Ok(all.into_iter().max_by_key(rank).expect("the settings name a level"))
@@ -163,7 +168,7 @@ impl Answers {
 
     fn judge(&self, world: &World<Msg>, findings: &mut Findings) {
         let claim = promise(self.kind).0;
-        let judgement = self.gap(world).map_or_else(|| self.judgement(), Ok);
+        let judgement = self.gap(world).map_or_else(|| self.judgement(world), Ok);
         let judgement = judgement.unwrap_or_else(|bad| {
             findings.violated(&FIT, bad.message);
             Judgement::unknown("an answer does not fit its request")

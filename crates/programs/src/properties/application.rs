@@ -124,6 +124,7 @@ impl Application {
 
     fn judge_history(&self, world: &World<Msg>, model: &str, findings: &mut Findings) {
         let mut request = self.test.level.as_ref().and_then(|level| self.test.request(level)).unwrap_or_default();
+        request.cancellation = world.cancellation().cloned();
         if let Some(initial) = self.test.initial {
             request = request.initial(Datum::Int(initial));
         }

@@ -8,6 +8,7 @@ use crate::node::Plan;
 use crate::settings::{Config, FileSystem, Load};
 use faultlab_check::Doubt;
 use faultlab_core::engine::Span;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::survival::OnCrash;
 use faultlab_scenario::{AnyScenario, Document, NemesisKind};
 use serde::de::DeserializeOwned;
@@ -30,6 +31,7 @@ pub(super) struct File {
     pub(super) config: Config,
     pub(super) load: Load,
     pub(super) duration: Span,
+    pub(super) cancellation: Option<Cancellation>,
 }
 
 pub(super) fn span(table: &Value, key: &str) -> Option<Span> {
@@ -50,7 +52,7 @@ impl File {
         }
         let config = settings(&document, "config");
         let load = settings(&document, "workload");
-        Self { origin: name.to_owned(), document, former: None, replaced, config, load, duration }
+        Self { origin: name.to_owned(), document, former: None, replaced, config, load, duration, cancellation: None }
     }
 
     /// Changes a setting of `[config]`.

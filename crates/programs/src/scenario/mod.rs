@@ -26,6 +26,7 @@ use super::node::{Plan, Session, Stop, Tape, last_of, setup};
 use super::properties::{self, seat};
 use super::settings::Timing;
 use super::{Nodes, consent};
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::End;
@@ -50,7 +51,7 @@ pub struct Scenario {
     /// Its number, if it is a crash point or a guided plan. That stands for its seed.
     point: Option<u64>,
     /// The guided plans that were derived from it so far.
-    search: guided::Search,
+    search: Arc<guided::Search>,
     /// If it is such a plan: where its first run leaves what later plans need to know.
     observed: Option<guided::Observed>,
     tape: Arc<Tape>,
@@ -74,7 +75,7 @@ fn ordinary(file: &File, seed: Option<u64>, tape: &Arc<Tape>) -> Result<Box<dyn 
     let written = Nodes.load_with("", &file.completed(tape.rules().is_version_1).text(&[]), &added)?;
     let seed = seed.unwrap_or(written.seed());
     plan.get_or_init(|| Arc::new(file.plan(seed)));
-    Ok(written.draw(Class::Written, Orders::default(), seed))
+    Ok(written.draw(Class::Written, Orders::default(), seed).with_cancellation(file.cancellation.as_ref()))
 }
 
 impl Scenario {
@@ -86,7 +87,7 @@ impl Scenario {
             variants: Vec::new(),
             former: OnceLock::new(),
             point: None,
-            search: guided::Search::default(),
+            search: Arc::default(),
             observed: None,
             tape,
             recorded: OnceLock::new(),
@@ -263,6 +264,24 @@ impl AnyScenario for Scenario {
         self.complete(first.unwrap_or_else(|| self.running().run(options)), options)
     }
 
+    /// A run that is cancelled leaves a part of a tape, so the copy shares only a whole one.
+    fn with_cancellation(&self, cancellation: Option<&Cancellation>) -> Box<dyn AnyScenario> {
+        let file = File { cancellation: cancellation.cloned(), ..self.file.clone() };
+        let tape = if self.recorded.get().is_some() { self.tape.clone() } else { Arc::default() };
+        Box::new(Self {
+            inner: ordinary(&file, Some(self.inner.seed()), &tape).expect("the file was read before"),
+            file,
+            variants: self.variants.clone(),
+            former: OnceLock::new(),
+            point: self.point,
+            search: self.search.clone(),
+            observed: self.observed.clone(),
+            tape,
+            recorded: self.recorded.clone(),
+            disk: self.disk.clone(),
+        })
+    }
+
     fn seed(&self) -> u64 {
         self.point.unwrap_or(self.inner.seed())
     }
@@ -318,7 +337,7 @@ impl AnyScenario for Scenario {
 
     fn variant(&self, name: &str) -> Option<Box<dyn AnyScenario>> {
         let (_, file) = self.variants.iter().find(|(known, _)| known == name)?;
-        Some(Box::new(Self::new(file.clone(), None).ok()?))
+        Some(Box::new(Self::new(File { cancellation: self.file.cancellation.clone(), ..file.clone() }, None).ok()?))
     }
 
     fn as_any(&self) -> Option<&dyn Any> {

@@ -190,9 +190,6 @@ enum Ending {
 const FORMAT: &str = "faultlab-trace";
 
 /// The same input if it begins as a trace does, whatever program wrote it; `None` if it is something else.
-///
-/// # Errors
-/// If it cannot be read.
 pub fn recognised<R: BufRead>(mut input: R) -> io::Result<Option<io::Chain<io::Cursor<String>, R>>> {
     #[derive(Deserialize)]
     struct Name {

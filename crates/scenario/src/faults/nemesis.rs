@@ -18,7 +18,6 @@ use super::spread::log_uniform;
 use super::table::FaultTable;
 use super::times::{MOST_FAULTS, begin_times, longest_wait};
 use crate::tables::select::Selector;
-use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::{Span, SpanRange};
 use faultlab_core::sim::fault::Targets;
@@ -127,11 +126,10 @@ impl NemesisTable {
         let own: Vec<Harm> = run.others.iter().flat_map(|fault| self.harm_of(fault, run)).collect();
         let mut harm = Vec::new();
         let mut at = self.from;
-        let cancellation = Cancellation::current();
         for ordinal in 0_u64.. {
             let mut rng = Stream::new(run.seed, Domain::Nemesis, ordinal);
             at = at + self.spread.draw(self.every, &mut rng);
-            if at >= end || faults.len() > MOST_FAULTS || cancellation.is_cancelled() {
+            if at >= end || faults.len() > MOST_FAULTS {
                 break;
             }
             let left = Span::from_nanos(end.as_nanos() - at.as_nanos());

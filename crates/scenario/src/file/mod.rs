@@ -16,6 +16,7 @@ use super::tables::network::NetworkTable;
 use super::tables::schedule::ScheduleTable;
 use super::tables::story::StoryTable;
 use faultlab_core::engine::Span;
+use faultlab_core::engine::cancel::Cancellation;
 use own::OwnTable;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -88,6 +89,9 @@ pub(crate) struct Scenario {
     /// Whether a test in Rust has kept it. It may then name properties that exist only in that test.
     #[serde(skip)]
     pub is_regression: bool,
+    /// It goes into the limits of each run, and so also stops those of plans and replays.
+    #[serde(skip)]
+    pub cancellation: Option<Cancellation>,
 }
 
 /// How the first comment of a regression begins. Stored files have no other sign of their origin.

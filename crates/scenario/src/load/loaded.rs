@@ -28,6 +28,7 @@ use faultlab_check::exhaustive::{Options, Progress};
 use faultlab_check::{Kind, Property, Remark, Verdict, properties_of};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::Span;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_core::engine::trace::{NodeInfo, RecordId};
@@ -38,6 +39,7 @@ use std::sync::{Arc, OnceLock};
 use toml::{Table, Value};
 
 /// A scenario that was read and found valid.
+#[derive(Clone)]
 pub(super) struct Loaded {
     file: Scenario,
     settings: Arc<dyn AnyConfigured>,
@@ -49,6 +51,7 @@ pub(super) struct Loaded {
 }
 
 /// The same scenario with a few settings changed.
+#[derive(Clone)]
 struct Variant {
     name: String,
     file: Scenario,
@@ -138,6 +141,12 @@ impl AnyScenario for Loaded {
     fn faults(&self) -> Vec<&'static str> {
         let kinds: OrderedSet<_> = self.file.fault.iter().flat_map(FaultTable::kinds).map(|kind| kind.name).collect();
         kinds.into_iter().collect()
+    }
+
+    fn with_cancellation(&self, cancellation: Option<&Cancellation>) -> Box<dyn AnyScenario> {
+        let mut copy = self.clone();
+        copy.file.cancellation = cancellation.cloned();
+        Box::new(copy)
     }
 
     fn run(&self, options: &RunOptions) -> RunReport {
@@ -242,7 +251,8 @@ impl AnyScenario for Loaded {
 
     fn variant(&self, name: &str) -> Option<Box<dyn AnyScenario>> {
         let variant = self.variants.iter().find(|variant| variant.name == name)?;
-        Some(Box::new(Self::of(variant.file.clone(), variant.settings.clone())))
+        let file = Scenario { cancellation: self.file.cancellation.clone(), ..variant.file.clone() };
+        Some(Box::new(Self::of(file, variant.settings.clone())))
     }
 
     fn world(&self, seed: u64) -> Option<Box<dyn Any>> {

@@ -52,9 +52,6 @@ const TOP: &[&str] = &[
 ];
 
 /// Reads the scenario `text` of the file `name` with the pattern of `catalogue` that it names.
-///
-/// # Errors
-/// All mistakes that were found.
 pub fn load(catalogue: &Catalogue, name: &str, text: &str) -> Result<Box<dyn AnyScenario>, ScenarioError> {
     let fail = |problem| Err(ScenarioError::new(name, text, vec![problem]));
     if let Some(other) = foreign::recognise(name, text) {

@@ -43,9 +43,6 @@ pub(crate) fn schema_of_changes() -> Schema {
 }
 
 /// Lays the changes of a file over it, in their order.
-///
-/// # Errors
-/// What is wrong with the list itself.
 pub fn apply_changes(file: &mut DeTable<'_>) -> Result<(), Problem> {
     let Some(changes) = file.remove(CHANGE) else { return Ok(()) };
     let help = "write [[change]], and below it lines such as config.calls.retries = 0";
@@ -66,9 +63,6 @@ pub fn apply_changes(file: &mut DeTable<'_>) -> Result<(), Problem> {
 }
 
 /// Takes the variants out of a file: each name, and the file as the variant has it.
-///
-/// # Errors
-/// What is wrong with the table itself.
 pub(crate) fn take<'t>(file: &mut DeTable<'t>) -> Result<Vec<(String, DeTable<'t>)>, Vec<Problem>> {
     let Some(variants) = file.remove(KEY) else { return Ok(Vec::new()) };
     let help = "write [variants], and below it such as \"without retries\" = { config.retries = 0 }";

@@ -97,6 +97,7 @@ impl Blueprint {
                 events: file.limits.events,
                 in_flight: file.network.max_in_flight,
                 inbox: file.limits.inbox,
+                cancellation: file.cancellation.clone(),
             },
             awaited: Awaited::Nothing,
             schedule: file.schedule.as_ref().map(|table| table.schedule(&nodes)),

@@ -105,7 +105,7 @@ pub(super) fn world<P: Protocol>(
         settle: run.settle.clone(),
         load: Some(load),
         operations,
-        limits: run.limits,
+        limits: run.limits.clone(),
     });
     for (fault, moment) in &run.moments {
         world.begin_upon(*fault, moment.clone());
@@ -151,10 +151,9 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
     let mut judge = Judge::new(monitors);
     let mut broken = Vec::new();
     let mut cutoff = Time::MAX;
-    let cancellation = Cancellation::current();
     while let Some(step) = world.step()
         && step.time <= cutoff
-        && !cancellation.is_cancelled()
+        && !world.cancellation().is_some_and(Cancellation::is_cancelled)
     {
         if let Some(painter) = &mut painter {
             painter.step(&world);

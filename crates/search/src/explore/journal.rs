@@ -242,9 +242,6 @@ impl<R: BufRead> Reader<R> {
     }
 
     /// The header; none if not even that was written whole.
-    ///
-    /// # Errors
-    /// If the journal cannot be read, or its first line is something else.
     pub fn header(&mut self) -> Result<Option<Header>, BadJournal> {
         let Some(line) = self.next()? else { return Ok(None) };
         let line = decode("sweep.jsonl", line).map_err(|error| BadJournal::Header(error.message))?;
@@ -263,9 +260,6 @@ impl<R: BufRead> Reader<R> {
     }
 
     /// Hands over the outcomes, which must be of these seeds in order, and returns the seeds that are missing at the end.
-    ///
-    /// # Errors
-    /// If the journal cannot be read, or is not what it should be.
     pub fn outcomes(&mut self, seeds: Range<u64>, hear: &mut dyn FnMut(Outcome)) -> Result<Range<u64>, BadJournal> {
         let mut expected = seeds.start;
         while let Some(line) = self.next()? {

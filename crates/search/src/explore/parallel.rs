@@ -1,9 +1,8 @@
 //! The thread pool: numbered tasks run on several threads, and their results are handed over in the order of the numbers.
 //!
 //! So the number of threads changes no result. The calling thread works too, and with one job no thread is started, which WebAssembly
-//! needs. The other threads inherit the caller's [`Cancellation`].
+//! needs.
 
-use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::OrderedMap;
 use std::ops::{ControlFlow, Range};
 use std::panic::{self, AssertUnwindSafe};
@@ -103,14 +102,13 @@ impl<'a, T: Send> Pool<'a, T> {
         if self.jobs == 1 {
             return self.numbers.clone().try_for_each(|number| hear(number, (self.work)(number)));
         }
-        let cancellation = Cancellation::current();
         thread::scope(|scope| {
             // The scope waits for its threads, also if `hear` breaks or panics.
             let _close = Close(self);
             let mut threads = 1;
             for (heard, number) in self.numbers.clone().enumerate() {
                 while threads < self.jobs.min(first_threads.saturating_add(heard)) {
-                    scope.spawn(|| cancellation.scope(|| self.serve()));
+                    scope.spawn(|| self.serve());
                     threads += 1;
                 }
                 let result = self.result_of(number).unwrap_or_else(|panic| panic::resume_unwind(panic));
@@ -211,14 +209,5 @@ mod tests {
     #[should_panic = "the listener"]
     fn a_panic_of_the_listener_ends_the_threads() {
         let _ = in_order(0..u64::MAX, 3, &|number| number, &mut |_, _| panic!("the listener"));
-    }
-
-    #[test]
-    fn all_threads_have_the_token_of_the_caller() {
-        let token = Cancellation::default();
-        token.cancel();
-        let seen = || map(500, 4, |_| Cancellation::current().is_cancelled());
-        assert_eq!(token.scope(seen), [true; 500]);
-        assert_eq!(seen(), [false; 500]);
     }
 }

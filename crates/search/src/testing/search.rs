@@ -205,7 +205,7 @@ impl Test {
     fn tell(&self, scenario: &dyn AnyScenario, failed: &Outcome, kept: Option<&Regressions>) -> TestFailure {
         let plan = scenario.draw(failed.class, Orders::default(), failed.seed);
         let property = self.broken(failed).unwrap_or_default();
-        let budget = Budget { runs: self.candidates };
+        let budget = Budget { runs: self.candidates, cancellation: None };
         let shrunk = self.shrink(&*plan, failed, property, budget);
         let mut small = shrunk.as_ref().ok().map(|shrunk| shrunk.document.clone()).unwrap_or_else(|| plan.document());
         let mut comment = vec![format!(

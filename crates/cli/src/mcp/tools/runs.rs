@@ -111,10 +111,12 @@ pub(super) fn sweep(call: &Call, given: arguments::Sweep) -> Result<Answer> {
     let plan = format!("seed = {} and class = {}", example.seed, example.class);
     let _ = writeln!(out, "\nThe first failure has {plan}. `run` and `shrink` take both.");
     let _ = writeln!(out, "{property}: {}", example.seen);
+    // This run finds the settings that are to blame, and the call can be cancelled meanwhile.
+    let report = simulate(call, &first, false)?;
     for weak in first.plan().blamed_settings(property) {
         let _ = writeln!(out, "{}", weak.sentences("this property"));
     }
-    with_run(Answer::new(&out).with("Command", &command), call, "Failure", &first)
+    Ok(with_report(Answer::new(&out).with("Command", &command), call, "Failure", &first, &report))
 }
 
 /// The verdict of a sweep, what broke, and what is not known.

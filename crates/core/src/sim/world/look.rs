@@ -3,6 +3,7 @@
 use super::{End, Panic, Settled, World};
 use crate::actor::history::HistoryEvent;
 use crate::actor::{Actor, Durable, Input, Node, OpId, Protocol};
+use crate::engine::cancel::Cancellation;
 use crate::engine::digest::Digest;
 use crate::engine::trace::{NodeInfo, RecordId};
 use crate::engine::{NodeId, Span, Time};
@@ -21,6 +22,12 @@ impl<P: Protocol> World<P> {
     /// Simulated time.
     pub fn now(&self) -> Time {
         self.now
+    }
+
+    /// The token that stops this run. A monitor that searches for long should stop too.
+    #[inline]
+    pub fn cancellation(&self) -> Option<&Cancellation> {
+        self.limits.cancellation.as_ref()
     }
 
     /// When the run ends.

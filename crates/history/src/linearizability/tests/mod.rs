@@ -281,7 +281,7 @@ fn long_histories_take_little() {
     for (clients, distinct) in [(5, true), (5, false), (20, false)] {
         let sample = Sample { clients, operations: 5_000, unknown: 0, keys: 0, distinct };
         let history = sample.legal(&Register, 7);
-        let limits = Limits { steps: 3_000_000, bytes: 64 << 20 };
+        let limits = Limits { steps: 3_000_000, bytes: 64 << 20, cancellation: None };
         let found = check(&Register, &history, limits).expect("a register's history");
         assert_eq!(found, Linearizability::Holds { keys: 1 }, "{clients} clients");
     }

@@ -3,9 +3,9 @@
 //! Jepsen gives a client a new process after every time-out, and some levels know no sessions. So a clock has no entry for each
 //! process, but for each *chain*: a sequence of writing transactions in which each depends on the one before it.
 
+use super::super::budget::{Budget, OutOfBudget};
 use super::super::history::{History, Key, Txn};
 use super::super::inference::Edge;
-use super::super::web::OutOfBudget;
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// A place in a chain: the chain's number, and how many transactions of it there are up to this one.
@@ -21,7 +21,7 @@ pub(super) struct Past {
 
 impl Past {
     /// `sources` has the dependencies that lead to each transaction. They have no cycle.
-    pub(super) fn new(history: &History, sources: &[Vec<Edge>], budget: &mut u64) -> Result<Self, OutOfBudget> {
+    pub(super) fn new(history: &History, sources: &[Vec<Edge>], budget: &mut Budget) -> Result<Self, OutOfBudget> {
         let mut clocks: Vec<Vec<Place>> = vec![Vec::new(); sources.len()];
         let mut writers = vec![OrderedMap::<u32, Vec<(u32, Txn)>>::new(); history.keys.len()];
         let mut lengths: Vec<u32> = Vec::new();
@@ -29,7 +29,7 @@ impl Past {
             let mut clock: Vec<Place> = Vec::new();
             for edge in &sources[txn.index()] {
                 let known = &clocks[edge.from.index()];
-                *budget = budget.checked_sub(known.len() as u64).ok_or(OutOfBudget)?;
+                budget.spend(known.len() as u64)?;
                 clock.extend(known);
             }
             clock.sort_unstable_by_key(|(chain, length)| (*chain, std::cmp::Reverse(*length)));
@@ -47,9 +47,9 @@ impl Past {
     }
 
     /// The last writer of `key` in each chain that `reader` depends on. The earlier writers of a chain came before that one.
-    pub(super) fn last_writers(&self, reader: Txn, key: Key, budget: &mut u64) -> Result<Vec<Txn>, OutOfBudget> {
+    pub(super) fn last_writers(&self, reader: Txn, key: Key, budget: &mut Budget) -> Result<Vec<Txn>, OutOfBudget> {
         let clock = &self.clocks[reader.index()];
-        *budget = budget.checked_sub(clock.len() as u64).ok_or(OutOfBudget)?;
+        budget.spend(clock.len() as u64)?;
         let last = |(chain, length): &Place| {
             let writers = self.writers[key.0 as usize].get(chain)?;
             let seen = &writers[..writers.partition_point(|(place, _)| place <= length)];

@@ -1,10 +1,10 @@
 //! Looks for reads that miss a write of a transaction that they have seen.
 
 use super::super::anomaly::{Dependency, Shape};
+use super::super::budget::OutOfBudget;
 use super::super::history::{Action, History, Key, Status, Txn, Workload};
 use super::super::inference::{Edge, Inference, PROVED, Write, Writes};
 use super::super::report::Example;
-use super::super::web::OutOfBudget;
 use super::super::{Options, cycles, orders};
 use super::Visibility;
 use super::past::Past;
@@ -32,7 +32,7 @@ pub(super) fn violations(
     level: Visibility,
     options: &Options,
 ) -> Result<(u64, Vec<Example>), OutOfBudget> {
-    let mut budget = options.budget;
+    let mut budget = options.budget();
     let writes = Writes::new(history);
     let sources = sources(history, &writes, level);
     let is_causal = level >= Visibility::CausalCerone;

@@ -14,9 +14,6 @@ pub trait Short: Sized {
     const EXPECTS: &'static str;
 
     /// Reads the short form.
-    ///
-    /// # Errors
-    /// If the text is none; the error says why.
     fn read(text: &str) -> Result<Self, String>;
 
     /// The short form; `None` if it does not say everything.

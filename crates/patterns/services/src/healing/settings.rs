@@ -215,9 +215,6 @@ pub struct When {
 
 impl When {
     /// Reads a condition.
-    ///
-    /// # Errors
-    /// If it is none; the error says what was expected.
     pub fn read(text: &str) -> Result<Self, String> {
         let at = text.find([':', '<', '>']).ok_or_else(|| {
             format!("`{text}` is no condition: write it as in \"latency > 200ms\" or \"latency: cusum\"")

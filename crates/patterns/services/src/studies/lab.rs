@@ -48,7 +48,7 @@ pub(super) fn world(config: &Config, balancer: Option<&Balancer>, operations: Ve
     let mut setup = Setup::new(cluster, seed, last + Span::from_secs(3_600));
     setup.network.latency = Distribution::Constant(Span::ZERO);
     setup.sync = Distribution::Constant(Span::ZERO);
-    setup.limits = Limits { events: u64::MAX, in_flight: u32::MAX, inbox: u32::MAX };
+    setup.limits = Limits { events: u64::MAX, in_flight: u32::MAX, inbox: u32::MAX, cancellation: None };
     let (workload, pace) = <Services as Pattern>::load(config, &load);
     setup.load = Some(Asked { workload, pace, from: Time::ZERO, until: Time::MAX });
     let op = Visit { ask: 0, key: 0 };

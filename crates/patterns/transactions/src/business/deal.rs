@@ -221,9 +221,6 @@ impl Deal {
     }
 
     /// What cannot be where every deal must change something.
-    ///
-    /// # Errors
-    /// What is wrong, in a sentence.
     pub fn check_change(&self, business: &Business) -> Result<(), String> {
         match self.only_looks() {
             true => Err("who only looks changes nothing, and this pattern is about changes".into()),
@@ -232,9 +229,6 @@ impl Deal {
     }
 
     /// What cannot be: accounts, products or hours that do not exist, or one account on both sides.
-    ///
-    /// # Errors
-    /// What is wrong, in a sentence.
     pub fn check(&self, business: &Business) -> Result<(), String> {
         let known = |what: char, number: u32, all: u32| match (1..=all).contains(&number) {
             true => Ok(()),

@@ -83,7 +83,9 @@ fn earlier(number: u64) -> Range<u64> {
 
 /// The plan with this number. It runs those earlier ones that have not run yet.
 pub(super) fn draw(scenario: &Scenario, number: u64) -> Scenario {
-    let plan = plan(scenario, number);
+    let mut plan = plan(scenario, number);
+    // The plan may have been derived during another operation.
+    Arc::make_mut(&mut plan.file).cancellation.clone_from(&scenario.file.cancellation);
     // Like any drawn plan, it has no faults if they do not fit.
     let made = plan.scenario().or_else(|| Plan { faults: Vec::new(), ..plan }.scenario());
     let observed = Some(observed(scenario, number));

@@ -2,6 +2,7 @@
 //!
 //! Drafts share their settings, faults and operations, and each of these is read once. So a cut needs neither text nor a parser.
 
+use super::trials::Trial;
 use super::{Size, count_settings};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::digest::Digest;
@@ -152,8 +153,12 @@ impl Draft {
     }
 
     /// The draft as a scenario, if it is valid. Its seed may be another one, so a run must say the seed.
-    pub(super) fn scenario(&self, pattern: &dyn AnyPattern) -> Option<&dyn AnyScenario> {
-        self.scenario.get_or_init(|| self.assemble(pattern).or_else(|| load(pattern, &self.document()))).as_deref()
+    pub(super) fn scenario(&self, trial: &Trial) -> Option<&dyn AnyScenario> {
+        let make = || {
+            let scenario = self.assemble(trial.pattern).or_else(|| load(trial.pattern, &self.document()))?;
+            Some(if trial.cancellation.is_some() { scenario.with_cancellation(trial.cancellation) } else { scenario })
+        };
+        self.scenario.get_or_init(make).as_deref()
     }
 
     /// The scenario from values. That is not possible for every pattern.

@@ -83,7 +83,7 @@ fn stop(search: &Search<'_>, dear: &dyn DearRuns, draft: &Draft, at: Span) -> Op
     }
     let shorter = draft.before(at).skipping(at..until).edited(|document| dear.set_until(document, at));
     // The pattern refuses a draft that leaves the programs less time to recover.
-    let is_valid = || shorter.scenario(search.trial.pattern).is_some();
+    let is_valid = || shorter.scenario(&search.trial).is_some();
     (end::saves(draft, shorter.duration()) && is_valid()).then_some((at, shorter))
 }
 

@@ -33,6 +33,7 @@ use super::parallel::cores;
 use draft::Draft;
 use faultlab_check::{PropertyStatus, migrate};
 use faultlab_core::engine::Time;
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
 use search::Search;
@@ -41,14 +42,16 @@ use trials::Trial;
 
 /// How much a search may cost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Budget {
+pub struct Budget<'a> {
     /// Candidates that are run.
     pub runs: u32,
+    /// A token that stops the candidates' runs.
+    pub cancellation: Option<&'a Cancellation>,
 }
 
-impl Default for Budget {
+impl Default for Budget<'_> {
     fn default() -> Self {
-        Self { runs: 20_000 }
+        Self { runs: 20_000, cancellation: None }
     }
 }
 
@@ -112,9 +115,6 @@ pub struct Cost {
 }
 
 /// Searches on all cores, as [`shrink_on`] does.
-///
-/// # Errors
-/// If the property does not break to begin with.
 pub fn shrink(
     pattern: &dyn AnyPattern,
     scenario: &dyn AnyScenario,
@@ -127,9 +127,6 @@ pub fn shrink(
 
 /// Searches for the smallest scenario that breaks what `scenario` breaks: `property`, or whatever breaks first. `watch`
 /// hears of every step and says whether to go on; what was found until then counts. The result does not depend on the number of `jobs`.
-///
-/// # Errors
-/// If the property does not break to begin with.
 pub fn shrink_on(
     jobs: usize,
     pattern: &dyn AnyPattern,
@@ -168,7 +165,15 @@ pub(crate) fn shrink_to(
     let mut document = scenario.document();
     passes::forget_expectations(&mut document);
     let most_events = report.stats.events.saturating_mul(2).max(10_000);
-    let trial = Trial { pattern, property: first.property, leads, ending, original: &first.text, most_events };
+    let trial = Trial {
+        pattern,
+        property: first.property,
+        leads,
+        ending,
+        original: &first.text,
+        most_events,
+        cancellation: budget.cancellation,
+    };
     let mut size_before = size(&document);
     if document.0.contains_key("nemesis") {
         size_before.faults = size(&scenario.explicit(&[])).faults;

@@ -42,7 +42,7 @@ pub(super) fn fewer(search: &mut Search<'_>) {
 /// Tries to let another node go than the last one, by giving the last one's name to it.
 fn renamed(search: &mut Search<'_>, smaller: &Document, gone: &OrderedSet<String>) -> bool {
     let [last] = gone.iter().collect::<Vec<_>>()[..] else { return false };
-    let Some(scenario) = search.best.scenario(search.trial.pattern) else { return false };
+    let Some(scenario) = search.best.scenario(&search.trial) else { return false };
     let nodes = scenario.nodes();
     let Some((_, client)) = nodes.iter().find(|(name, _)| name == last) else { return false };
     let others = nodes.iter().filter(|(name, kind)| name != last && kind == client);
@@ -90,8 +90,7 @@ fn gone(search: &Search<'_>, candidate: &Document) -> OrderedSet<String> {
     };
     let kept = candidate.0.iter().filter(|(section, _)| KEPT.contains(&section.as_str()));
     let bare = Document(kept.map(|(section, value)| (section.clone(), value.clone())).collect());
-    let pattern = search.trial.pattern;
-    match (search.best.scenario(pattern), draft::load(pattern, &bare)) {
+    match (search.best.scenario(&search.trial), draft::load(search.trial.pattern, &bare)) {
         (Some(before), Some(after)) => names(before).difference(&names(&*after)).cloned().collect(),
         _ => OrderedSet::new(),
     }

@@ -34,7 +34,7 @@ pub(super) struct Search<'a> {
     /// The seed of the scenario that is shrunk.
     seed: u64,
     jobs: usize,
-    budget: Budget,
+    budget: Budget<'a>,
     watch: &'a mut dyn FnMut(&Progress) -> bool,
 }
 
@@ -43,7 +43,7 @@ impl<'a> Search<'a> {
         trial: Trial<'a>,
         (best, found): (Draft, Found),
         jobs: usize,
-        budget: Budget,
+        budget: Budget<'a>,
         watch: &'a mut dyn FnMut(&Progress) -> bool,
     ) -> Self {
         let tried = [best.digest()].into_iter().collect();
@@ -192,6 +192,6 @@ impl<'a> Search<'a> {
 
     /// The run of the best so far, to its end. The candidate's own scenario may have a tape, and then no program is started.
     pub(super) fn whole_run(&self, trace: bool) -> Option<RunReport> {
-        Some(self.best.scenario(self.trial.pattern)?.run(&RunOptions { seed: Some(self.best.seed()), trace }))
+        Some(self.best.scenario(&self.trial)?.run(&RunOptions { seed: Some(self.best.seed()), trace }))
     }
 }

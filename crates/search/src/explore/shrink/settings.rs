@@ -34,7 +34,7 @@ pub(super) fn all_at_once(search: &mut Search<'_>) {
     let mut bare = search.best.clone();
     for setting in keys(&search.best) {
         let candidate = without(&bare, &setting);
-        if candidate.scenario(search.trial.pattern).is_some() {
+        if candidate.scenario(&search.trial).is_some() {
             bare = candidate;
         }
     }

@@ -5,6 +5,7 @@
 
 use super::draft::{self, Draft};
 use super::{Found, broken};
+use faultlab_core::engine::cancel::Cancellation;
 use faultlab_scenario::{AnyPattern, Awaited, Cutoff};
 
 /// What candidates are held against.
@@ -20,6 +21,7 @@ pub(super) struct Trial<'a> {
     pub(super) original: &'a str,
     /// A cut can make a run explode.
     pub(super) most_events: u64,
+    pub(super) cancellation: Option<&'a Cancellation>,
 }
 
 /// A candidate that was run.
@@ -35,7 +37,7 @@ impl Trial<'_> {
     pub(super) fn run(&self, candidate: Draft, digest: u128) -> Option<Tried> {
         let violation = if self.leads { Awaited::Any } else { Awaited::Property(self.property) };
         let cutoff = Cutoff { events: self.most_events, violation };
-        let report = candidate.scenario(self.pattern)?.run_until(candidate.seed(), cutoff);
+        let report = candidate.scenario(self)?.run_until(candidate.seed(), cutoff);
         let broken = broken(&report).into_iter().find(|broken| self.leads || broken.property == self.property);
         let broken = broken.filter(|broken| broken.property == self.property && broken.text.ends_with(self.ending));
         let broken = broken.filter(|broken| self.pattern.is_same_failure(self.property, self.original, &broken.text));
