@@ -231,7 +231,13 @@ impl Findings {
 
     /// The run proves less than a pass would claim, for each of these reasons. Without any, it was checked for this doubt and is free of it.
     pub fn doubt(&mut self, doubt: Doubt, reasons: impl IntoIterator<Item = String>) {
-        self.doubts.entry(doubt).or_default().extend(reasons);
+        let known = self.doubts.entry(doubt).or_default();
+        for reason in reasons {
+            // One reason may quote another as its cause.
+            if !known.iter().any(|earlier| earlier.contains(&reason)) {
+                known.push(reason);
+            }
+        }
     }
 
     /// The run has not put the property to the test; `why` says what was missing, as in "no order was placed". Summaries then do not list

@@ -1,14 +1,21 @@
 //! Tells a line that a program has printed from the source code that would print it.
 //!
 //! Python, Node.js and test runners quote source code when they report an exception, and faults cause many exceptions. A shell quotes
-//! its commands under `set -x`.
+//! its commands under `set -x` and `set -v`.
 
 /// Whether a statement or an operation is quoted source code, by what stands before it on its line.
 pub(super) fn precedes(before: &str) -> bool {
     let is_shell_trace = before.starts_with('+') && before.trim_start_matches('+').starts_with(' ');
     // A structured logger puts all lines of a traceback into one field.
     let before = before.rsplit("\\n").next().unwrap_or_default();
-    is_shell_trace || is_within_call(before) || opens_literal(before)
+    is_shell_trace || is_within_command(before) || is_within_call(before) || opens_literal(before)
+}
+
+/// As behind `else echo "`.
+fn is_within_command(before: &str) -> bool {
+    let command = before.rsplit([';', '&', '|', '{']).next().unwrap_or_default().trim_end_matches(['"', '\'']);
+    let words: Vec<&str> = command.split_whitespace().collect();
+    matches!(words[..], ["echo" | "printf"] | ["then" | "else" | "do", "echo" | "printf"])
 }
 
 /// As behind `print(`. The prefix of a logger closes its brackets.
@@ -48,6 +55,8 @@ mod tests {
             "    > 12 |     `",
             "    line = f\"",
             "++ printf '",
+            "if [ $n = 1 ]; then echo ok; else echo \"",
+            "  echo ",
             "    assert ask('GET', order) == '10', f\"",
             "ERROR:root:    \"",
             r#"{"exception": "Traceback (most recent call last):\n  File \"t.py\", line 9, in f\n    f\""#,
@@ -62,6 +71,7 @@ mod tests {
             "    shop_test.go:40: ",
             "INFO main(): (worker 1) ",
             "+0.5s ",
+            "INFO echo ",
             "level=INFO msg=\"",
             "{\"caller\":\"main.(*Shop).pay\",\"msg\":\"",
             "  \"msg\": \"",

@@ -74,11 +74,17 @@ pub(crate) fn is_statement(line: &str) -> bool {
     line.starts_with(ANTITHESIS) || !found.is_empty() && found.into_iter().all(is_quiet)
 }
 
-/// Whether source code has a statement that is printed whatever its value. One that is always false is printed only upon a failure.
+/// Whether source code has an `always` statement that a passing run prints too. One that can only be false is printed upon a failure.
 pub(crate) fn has_check(source: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(source);
-    let mut rests = text.split("faultlab: always ").skip(1).filter_map(|rest| rest.lines().next());
-    rests.any(|rest| !rest.split(' ').nth(1).is_some_and(|value| value.to_lowercase().starts_with("false")))
+    let is_check = |line: &str| {
+        let (before, rest) = line.split_once("faultlab: ")?;
+        let is_comment = ["#", "//"].iter().any(|sign| before.trim_start().starts_with(sign));
+        let rest = rest.to_lowercase();
+        // The kind may be a placeholder.
+        let may_be_always = rest.starts_with("always") || rest.starts_with(['{', '%', '$']);
+        Some(!is_comment && may_be_always && (rest.contains("true") || !rest.contains("false")))
+    };
+    String::from_utf8_lossy(source).lines().any(|line| is_check(line) == Some(true))
 }
 
 impl Statement {
@@ -287,8 +293,9 @@ impl Monitor<Msg> for Statements {
         for (node, line) in std::mem::take(&mut self.unfinished) {
             self.read_line(world.name(NodeId(node)), world.now(), &line, findings);
         }
-        if let Some(file) = self.source.as_ref().filter(|_| self.known.is_empty()) {
-            let gap = format!("`{file}` has statements, and none was printed; {HELD_BACK}");
+        let has_always = self.known.values().any(|(property, _)| property.kind == Kind::Always);
+        if let Some(file) = self.source.as_ref().filter(|_| !has_always) {
+            let gap = format!("`{file}` has `always` statements, and none was printed; {HELD_BACK}");
             super::untested(Doubt::WorkloadUntested, [gap], world, findings);
         }
         let is_new = |name: &&String| !self.known.contains_key(*name) && !super::is_built_in(name);
@@ -315,6 +322,20 @@ impl Monitor<Msg> for Statements {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn source_code_has_a_check_if_a_passing_run_would_print_it() {
+        for (line, expected) in [
+            (r#"print("faultlab: always", "once", ok)"#, true),
+            (r#"print(f"faultlab: {kind} {name} {ok}")"#, true),
+            ("console.log(`faultlab: always once ${ok ? 'true' : 'false'}`)", true),
+            (r#"  # print(f"faultlab: always once {ok}")"#, false),
+            (r#"if not ok: print("faultlab: always " + name + " false")"#, false),
+            (r#"print("faultlab: sometimes retried")"#, false),
+        ] {
+            assert_eq!(has_check(line.as_bytes()), expected, "{line}");
+        }
+    }
 
     #[test]
     fn a_statement_is_found_within_what_loggers_add() {
