@@ -4,8 +4,8 @@
 //! monitors for what must happen in time. [`Linearizable`] compares what clients saw with one of the [`models`].
 
 pub use faultlab_check::{
-    Calls, Findings, Fork, Interest, Judged, Kind, Linearizable, Lookahead, Memory, Monitor, Property, PropertyStatus,
-    Remark, Ruling, Verdict, Violation, Words, liveness,
+    Calls, Doubt, Findings, Fork, Interest, Judged, Kind, Linearizable, Lookahead, Memory, Monitor, Output, Packet,
+    Property, PropertyStatus, Remark, Ruling, Verdict, Violation, Words, liveness,
 };
 
 #[doc(no_inline)]
@@ -25,7 +25,7 @@ pub mod exhaustive {
 
 /// What clients saw.
 pub mod history {
-    pub use faultlab_check::history::{Datum, Format, History};
+    pub use faultlab_check::history::{BadHistory, Datum, Format, History, Operation};
 }
 
 /// What a history is judged by, and the result.

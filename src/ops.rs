@@ -36,7 +36,7 @@ pub mod check {
 /// Which single failure of an architecture costs most?
 pub mod impact {
     pub use faultlab_ops::impact::{
-        Comparison, Cure, Difference, Fault, Harm, Loss, Options, Ranking, Row, Scope, Target, Tried, compare,
+        Comparison, Cure, Difference, Fault, Harm, Loss, Options, Part, Ranking, Row, Scope, Target, Tried, compare,
     };
 }
 
@@ -49,6 +49,7 @@ pub mod import {
 
 /// Is this history linearizable, or serializable?
 pub mod judge {
+    pub use faultlab_history::judgement::{Assessment, Judged};
     pub use faultlab_ops::judge::{Input, Options, Ruling};
 }
 
@@ -60,9 +61,11 @@ pub mod run {
 /// What is the smallest scenario that still fails?
 pub mod shrink {
     pub use faultlab_ops::shrink::Options;
+    pub use faultlab_search::explore::shrink::{Progress, ShrinkError, Size};
 }
 
 /// What breaks under many seeds?
 pub mod sweep {
     pub use faultlab_ops::sweep::{Options, Swept};
+    pub use faultlab_search::explore::tally::Summary;
 }

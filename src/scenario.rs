@@ -3,6 +3,7 @@
 //! A [`Pattern`] joins nodes, load, properties and bugs under a name, and takes its settings from a file. A [`System`] is a value
 //! whose fields are its settings.
 
+pub use faultlab_report::failure::Failure;
 pub use faultlab_scenario::{
     AnyPattern, AnyScenario, Bug, CheckReport, Class, Counter, Counterexample, Document, Expectation, Gauge, Headline,
     Narrator, NoSettings, Observer, Orders, Pace, Pattern, Premises, Problem, PropertyReport, RunOptions, RunReport,

@@ -19,7 +19,7 @@
 //! Faultlab, the module `faultlab::against` has what such a function needs.
 //!
 //! **Actors of one's own** need a [`Pattern`](faultlab_scenario::Pattern): what its nodes are, what they are asked, what must
-//! hold. `faultlab new NAME` writes a crate that has one. A [`System`] is the same as a value, with settings in its fields. What most tests share is here: a client that asks a server
+//! hold. `faultlab new NAME` writes a crate that has one. A [`System`](crate::scenario::System) is the same as a value, with settings in its fields. What most tests share is here: a client that asks a server
 //! ([`service`]), and the questions and the judge of a store ([`store`]). The examples `primary_backup`, `lock_service`,
 //! `job_queue` and `token_bucket` are whole tests, and `wrapped_crate` tests a crate that exists.
 //!

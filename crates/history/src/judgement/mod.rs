@@ -130,12 +130,14 @@ pub struct Judged {
 /// A file's judgement, and what else is known about the file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assessment {
+    /// The model and the judgement.
     pub judged: Judged,
     /// How many objects were judged, each by itself; `None` for transactions, which are judged together.
     pub keys: Option<usize>,
     /// The history as it was judged: independent objects are told apart by key. `None` for transactions in EDN, which are
     /// judged without this detour.
     pub history: Option<History>,
+    /// The faults that the history records.
     pub nemesis: Vec<Incident>,
 }
 

@@ -49,7 +49,7 @@ pub struct Options {
     pub format: Option<Format>,
     /// For objects. The default is linearizability.
     pub consistency: Option<Consistency>,
-    /// For transactions: one of [`Request::levels`]. The default is `strict-serializable`.
+    /// For transactions: a level such as `read-committed`. The default is `strict-serializable`.
     pub isolation: Option<String>,
     /// The first value of the object, or of each of its keys.
     pub initial: Option<Datum>,
@@ -69,6 +69,13 @@ pub struct Ruling {
     pub assessment: Assessment,
     /// What was asked. The files of the test may have added to the options.
     pub request: Request,
+}
+
+impl Ruling {
+    /// Whether the history keeps what was asked.
+    pub fn verdict(&self) -> Verdict {
+        self.assessment.judged.judgement.verdict
+    }
 }
 
 /// Judges a history. If its test names several isolation levels, the worst verdict counts.

@@ -3,7 +3,7 @@
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
 
-pub use super::{Answer, Command, Config, Key, Op, Output, Raft, Store, Value};
+pub use super::{Answer, Command, Config, Key, Op, Output, Profile, Raft, Store, Value};
 
 /// The messages of the pattern. A test needs only the name, for `World<Msg>`.
 pub type Msg = super::Msg;
