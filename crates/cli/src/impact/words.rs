@@ -67,13 +67,7 @@ pub(super) fn single_points(ranking: &Ranking) -> String {
     let point = |row: &Row| {
         let ways: Vec<&str> = row.fatal_faults().map(Fault::verb).collect();
         let is_plain = row.target.scope == Scope::Instance { of: 1 } || ways.contains(&Fault::Crash.verb());
-        let details = [
-            (!is_plain).then(|| format!("if it {}", ways.join(" or "))),
-            row.worst().1.leading_part().map(|part| match part.is_queue {
-                true => format!("for the {}", whose(part)),
-                false => format!("for {}", part.name),
-            }),
-        ];
+        let details = [(!is_plain).then(|| format!("if it {}", ways.join(" or "))), needing(row.worst().1)];
         let details: Vec<String> = details.into_iter().flatten().collect();
         let name = &row.target.name;
         if details.is_empty() { name.clone() } else { format!("{name} ({})", details.join(", ")) }
@@ -84,6 +78,16 @@ pub(super) fn single_points(ranking: &Ranking) -> String {
         true => "unknown".to_owned(),
         false => points.join(", "),
     }
+}
+
+/// The endpoints and queues that lose more than all requests together, if there are any.
+fn needing(loss: &Loss) -> Option<String> {
+    const NAMED: usize = 3;
+    let parts = loss.parts.iter().filter(|part| part.stands_out && part.share > loss.of_all);
+    let name = |part: &Part| if part.is_queue { format!("the {}", whose(part)) } else { part.name.clone() };
+    let mut names: Vec<String> = parts.clone().take(NAMED).map(name).collect();
+    names.extend(parts.count().checked_sub(NAMED).filter(|more| *more > 0).map(|more| format!("{more} more")));
+    (!names.is_empty()).then(|| format!("for {}", names.join(" and ")))
 }
 
 /// A loss in words: `37% lost, no recovery`.
