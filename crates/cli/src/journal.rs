@@ -123,7 +123,7 @@ fn set_aside(cx: &Context, path: &Path, header: &Header) -> super::Result<bool> 
     sweep_report::forget(cx, path.parent().unwrap_or(Path::new("")))?;
     fs::rename(path, &aside).map_err(|error| unwritable(&aside, &error))?;
     output::note(&format!(
-        "Faultlab {version} swept here before, so this sweep begins anew. The old journal is now {}; `faultlab merge` reads it.",
+        "Faultlab {version} swept here before, so this sweep begins anew. The old journal is now {}; `faultlab merge` with --out reads it.",
         aside.display()
     ));
     Ok(true)

@@ -15,6 +15,8 @@ pub(super) struct Json<T> {
     seeds: u64,
     from: u64,
     mix: String,
+    /// Whether Ctrl-C has cut it short.
+    interrupted: bool,
     #[serde(flatten)]
     results: T,
 }
@@ -28,6 +30,7 @@ impl<T> Json<T> {
             seeds: arguments.seeds,
             from: arguments.from,
             mix: arguments.mix(pattern).to_string(),
+            interrupted: crate::interrupt::asked(),
             results,
         }
     }
