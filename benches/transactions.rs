@@ -9,7 +9,7 @@ mod generate;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use faultlab_check::Verdict;
-use faultlab_check::transactions::{Level, Options, Workload, check, edn, judge};
+use faultlab_check::transactions::{Level, Options, Workload, check, judge};
 use generate::{Engine, Settings};
 use std::hint::black_box;
 
@@ -43,7 +43,7 @@ fn transactions(criterion: &mut Criterion) {
         assert_eq!(check(&history, &options).verdict, verdict, "{name}");
         group.bench_function(name, |bencher| bencher.iter(|| black_box(check(&history, &options))));
     }
-    let text = edn::write(&generate::history(&settings(Engine::Serializable, Workload::ListAppend)));
+    let text = generate::edn(&generate::history(&settings(Engine::Serializable, Workload::ListAppend)));
     let options = Options { level: Level::StrictSerializable, ..options };
     group.bench_function("serializable lists from text", |bencher| {
         bencher.iter(|| black_box(judge(&text, &options).expect("the text is in order")));

@@ -5,7 +5,7 @@
 //!
 //! | start with | the step is over | the program |
 //! |---|---|---|
-//! | [`simulated`] | when all threads wait | is unchanged: a tracer answers its system calls |
+//! | [`simulated_on`] | when all threads wait | is unchanged: a tracer answers its system calls |
 //! | [`told`] | when the program says so | takes its time and its timers from its input |
 //! | [`real`] | when the wall clock has reached the step's time | is unchanged, and its runs do not repeat |
 //!
@@ -33,11 +33,6 @@ pub use trouble::{Notice, Trouble};
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddrV4;
 use std::time::Duration;
-
-/// Starts a program in simulated time, alone in its network. See [`simulated_on`].
-pub fn simulated(launch: &Launch, folder: &Folder, seed: u64) -> Result<Box<dyn Program>, Trouble> {
-    simulated_on(&Machine::default(), launch, folder, seed)
-}
 
 /// A running program. Dropping it kills the program and its children.
 pub trait Program: Send {

@@ -108,12 +108,6 @@ impl Request {
         Self { keys, ..self }
     }
 
-    /// The same, with the history in the assessment.
-    #[must_use]
-    pub fn with_history(self) -> Self {
-        Self { history: true, ..self }
-    }
-
     /// The limits of a search for a legal order.
     pub(crate) fn limits(&self) -> Limits<'_> {
         let defaults = Limits::default();

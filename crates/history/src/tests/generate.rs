@@ -8,7 +8,7 @@
 
 use faultlab_core::engine::random::{Domain, Stream};
 use faultlab_history::transactions::builder::{Builder, Event, Phase};
-use faultlab_history::transactions::history::{Action, History, Key, Op, Workload};
+use faultlab_history::transactions::history::{Action, History, Key, Op, Status, Workload};
 
 /// How the database runs transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -295,4 +295,41 @@ impl Database {
         }
         if unknown { Phase::Info } else { Phase::Ok }
     }
+}
+
+/// Writes a history, one event a line, in Jepsen's notation. Indices and times are left out.
+pub fn edn(history: &History) -> String {
+    let mut events = Vec::new();
+    for transaction in &history.transactions {
+        events.push((transaction.invoked.place, "invoke", transaction));
+        if let Some(completed) = transaction.completed {
+            let phase = match transaction.status {
+                Status::Ok => "ok",
+                Status::Failed => "fail",
+                Status::Unknown => "info",
+            };
+            events.push((completed.place, phase, transaction));
+        }
+    }
+    events.sort_by_key(|(place, ..)| *place);
+    let mut text = String::new();
+    for (_, phase, transaction) in events {
+        let op = |op: &Op| {
+            let key = history.key(op.key);
+            match &op.action {
+                Action::Append(value) => format!("[:append {key} {value}]"),
+                Action::Write(value) => format!("[:w {key} {value}]"),
+                Action::Value(value) if phase == "ok" => format!("[:r {key} {value}]"),
+                Action::List(list) if phase == "ok" => {
+                    let items: Vec<String> = list.iter().map(i64::to_string).collect();
+                    format!("[:r {key} [{}]]", items.join(" "))
+                }
+                _ => format!("[:r {key} nil]"),
+            }
+        };
+        let ops: Vec<String> = transaction.ops.iter().map(op).collect();
+        let (process, ops) = (transaction.process, ops.join(" "));
+        text.push_str(&format!("{{:type :{phase}, :f :txn, :process {process}, :value [{ops}]}}\n"));
+    }
+    text
 }

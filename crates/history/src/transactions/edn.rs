@@ -16,7 +16,7 @@
 //! process is `:nemesis` report faults and are skipped.
 
 use super::builder::{Builder, Event, NO_PROCESS, Phase};
-use super::history::{Action, History, Op, Status, Workload};
+use super::history::{History, Workload};
 use super::operations::{self, Value};
 use crate::edn::{Form, Kind, Mistake, Reader};
 use crate::history::BadHistory;
@@ -49,43 +49,6 @@ pub fn read(text: &str, workload: Option<Workload>) -> Result<History, BadHistor
         return Err(bad(form.line, format!("expected the end of the file, found {}", form.kind.what())));
     }
     builder.finish()
-}
-
-/// Writes a history, one event a line, so that [`read`] gets it back. Indices and times are left out.
-pub fn write(history: &History) -> String {
-    let mut events = Vec::new();
-    for transaction in &history.transactions {
-        events.push((transaction.invoked.place, "invoke", transaction));
-        if let Some(completed) = transaction.completed {
-            let phase = match transaction.status {
-                Status::Ok => "ok",
-                Status::Failed => "fail",
-                Status::Unknown => "info",
-            };
-            events.push((completed.place, phase, transaction));
-        }
-    }
-    events.sort_by_key(|(place, ..)| *place);
-    let mut text = String::new();
-    for (_, phase, transaction) in events {
-        let op = |op: &Op| {
-            let key = history.key(op.key);
-            match &op.action {
-                Action::Append(value) => format!("[:append {key} {value}]"),
-                Action::Write(value) => format!("[:w {key} {value}]"),
-                Action::Value(value) if phase == "ok" => format!("[:r {key} {value}]"),
-                Action::List(list) if phase == "ok" => {
-                    let items: Vec<String> = list.iter().map(i64::to_string).collect();
-                    format!("[:r {key} [{}]]", items.join(" "))
-                }
-                _ => format!("[:r {key} nil]"),
-            }
-        };
-        let ops: Vec<String> = transaction.ops.iter().map(op).collect();
-        let (process, ops) = (transaction.process, ops.join(" "));
-        text.push_str(&format!("{{:type :{phase}, :f :txn, :process {process}, :value [{ops}]}}\n"));
-    }
-    text
 }
 
 /// The entries of an event's map.

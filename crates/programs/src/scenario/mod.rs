@@ -134,10 +134,6 @@ impl Scenario {
         self.file.config.time == Timing::Real
     }
 
-    pub fn is_application(&self) -> bool {
-        self.file.config.is_application()
-    }
-
     /// Whether its processes can be killed or suspended.
     pub fn is_in_simulated_time(&self) -> bool {
         self.file.config.time == Timing::Simulated

@@ -11,7 +11,7 @@ use faultlab_history::history::Moment;
 use faultlab_history::judgement::{Consistency, Request, Subject};
 use faultlab_history::models::Model;
 use faultlab_history::models::register::Register;
-use faultlab_history::transactions::{Workload, edn, judge_edn};
+use faultlab_history::transactions::{Workload, judge_edn};
 
 /// Twenty seconds of Raft: an election, a partition around the leader, a crash, a pause, some 20,000 records.
 fn realistic() -> Trace {
@@ -262,7 +262,7 @@ fn violations() -> Vec<Found> {
         }
         for engine in [Engine::SnapshotIsolation, Engine::ReadCommitted] {
             let settings = Settings { engine, seed, transactions: 60, longest: 12, ..Settings::default() };
-            let text = edn::write(&generate::history(&settings));
+            let text = generate::edn(&generate::history(&settings));
             let (_, judgement) = judge_edn(&text, Workload::ListAppend, &Request::default()).expect("a sound history");
             found.extend(judgement.picture);
         }

@@ -10,7 +10,7 @@ const HOSTILE: &str = "</script><script>alert(1)</script>";
 
 /// The page of a history in EDN, which is held against a model.
 fn shown(text: &str, model: &str, title: &str) -> String {
-    let request = Request::default().with_history();
+    let request = Request { history: true, ..Request::default() };
     let assessment = judgement::assess(text, Some(Format::Edn), Some(model), &request).expect("a sound history");
     let history: History = assessment.history.expect("the request asks for it");
     let orders = Subject::named(model).expect("a known model").orders(&history, &request);

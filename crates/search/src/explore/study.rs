@@ -125,11 +125,6 @@ fn millis(length: Span) -> f64 {
     length.as_nanos() as f64 / 1e6
 }
 
-/// How a number of this study is written.
-pub fn written(study: &Study, statistic: Statistic, value: f64) -> String {
-    written_as(study.measures, statistic, value)
-}
-
 /// How a number is written that comes from such measurements.
 pub fn written_as(measures: Measurement, statistic: Statistic, value: f64) -> String {
     match (measures, statistic) {

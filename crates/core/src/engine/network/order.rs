@@ -57,11 +57,6 @@ impl Order {
         Self { policy, within, distribution: Distribution::exponential(Span::from_nanos(within.as_nanos() / MEANS)) }
     }
 
-    /// The most that a message is held back.
-    pub fn within(&self) -> Span {
-        self.within
-    }
-
     /// How much longer a message travels that is sent now.
     pub(super) fn delay(&self, seed: u64, nodes: u32, now: Time, link: (NodeId, NodeId), own: u64) -> Span {
         match self.policy {
@@ -148,7 +143,7 @@ mod tests {
         for draw in 0..200 {
             for link in links() {
                 let [begin, end] = [0, 99].map(|passed| order.delay(1, NODES, millis(draw * 100 + passed), link, 0));
-                assert!(end <= order.within());
+                assert!(end <= order.within);
                 if end != begin {
                     assert!(end >= Span::from_millis(40) && end > begin, "{begin} became {end}");
                     fell += 1;
@@ -171,7 +166,7 @@ mod tests {
         let (mut both, mut older) = (0_u32, 0_u32);
         for n in 0..20_000 {
             let (first, second) = (delay(2 * n), Span::from_millis(10) + delay(2 * n + 1));
-            assert!(first <= order.within());
+            assert!(first <= order.within);
             if first > Span::from_millis(10) {
                 both += 1;
                 older += u32::from(first < second);

@@ -5,7 +5,7 @@
 
 use crate::generate::{self, Engine, Settings};
 use crate::transactions::history::{Action, History, Op, Status, Transaction};
-use crate::transactions::{Level, Options, Workload, check, edn};
+use crate::transactions::{Level, Options, Workload, check};
 use faultlab_core::engine::random::{Domain, Stream};
 
 /// Whether some order of the committed transactions, and of any of the unknown ones, explains every read; in
@@ -161,12 +161,12 @@ fn compare(workload: Workload, realtime: bool, count: u64) -> Tally {
         assert!(
             !explained || report.anomalies.is_empty(),
             "seed {seed}: an order explains it, yet\n{report}\n{}",
-            edn::write(&history)
+            generate::edn(&history)
         );
         assert!(
             explained || !observed || !report.anomalies.is_empty(),
             "seed {seed}: no order explains it, and all orders of versions are observed, yet nothing was found\n{}",
-            edn::write(&history)
+            generate::edn(&history)
         );
         tally.explained += u32::from(explained);
         tally.convicted += u32::from(!report.anomalies.is_empty());

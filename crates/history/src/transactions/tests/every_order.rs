@@ -156,7 +156,7 @@ fn a_level_is_ruled_out_only_if_no_order_of_versions_saves_it() {
         let Some(possible) = possible(&history) else { continue };
         for level in Level::ALL.iter().filter(|level| **level != Level::CursorStability) {
             let out = names.iter().any(|anomaly| isolation::rules_out(*anomaly, *level));
-            let history = crate::transactions::edn::write(&history);
+            let history = crate::generate::edn(&history);
             assert!(!out || !possible.contains(level), "seed {seed}: {level} is possible, yet\n{report}\n{history}");
             compared += 1;
             agreed += u32::from(out != possible.contains(level));

@@ -3,7 +3,7 @@
 use crate::generate::{self, Engine, Settings};
 use crate::history::{Format, jsonl};
 use crate::judgement::{self, NotJudged, Request};
-use crate::transactions::{Workload, edn};
+use crate::transactions::Workload;
 
 fn judged(text: &str, format: Option<Format>, workload: Workload) -> judgement::Judgement {
     judgement::assess(text, format, Some(workload.word()), &Request::default()).expect("generated").judged.judgement
@@ -14,7 +14,7 @@ fn the_format_makes_no_difference() {
     for workload in [Workload::ListAppend, Workload::Register] {
         for engine in [Engine::Serializable, Engine::SnapshotIsolation, Engine::ReadUncommitted] {
             let settings = Settings { engine, workload, aborts: 5, unknowns: 5, ..Settings::default() };
-            let text = edn::write(&generate::history(&settings));
+            let text = generate::edn(&generate::history(&settings));
             let direct = judged(&text, None, workload);
             let recorded = crate::history::History::read(&text, Some(Format::Edn)).expect("written by us");
             let mut bytes = Vec::new();

@@ -76,9 +76,9 @@ fn completions_alone_are_concurrent() {
 fn what_is_written_is_read_again() {
     let settings = generate::Settings { aborts: 10, unknowns: 10, ..generate::Settings::default() };
     let history = generate::history(&settings);
-    let text = edn::write(&history);
+    let text = generate::edn(&history);
     let again = edn::read(&text, None).expect("written by us");
-    assert_eq!(edn::write(&again), text);
+    assert_eq!(generate::edn(&again), text);
 }
 
 #[test]
