@@ -42,10 +42,11 @@ fn a_sweep_in_the_folder_of_an_older_version_sets_its_journal_aside() {
     let place = Place::new();
     let old = std::fs::read_to_string(stored("sweep.jsonl")).unwrap();
     let journal = |name: &str| format!("out/echo/exactly_once_remembers/sweep/{name}");
-    for aside in ["sweep-0.1.0.jsonl", "sweep-0.1.0-2.jsonl"] {
+    // A sweep of programs always begins anew, as one with --fresh does.
+    for (aside, more) in [("sweep-0.1.0.jsonl", &[][..]), ("sweep-0.1.0-2.jsonl", &["--fresh"])] {
         place.write(&journal("sweep.jsonl"), &old);
         let sweep = ["sweep", "echo/exactly_once_remembers", "--seeds", "2", "--mix", "written"];
-        let ran = place.run(&sweep).exits(code::PASSED);
+        let ran = place.run(&[&sweep, more].concat()).exits(code::PASSED);
         assert!(ran.err.contains("Faultlab 0.1.0 swept here") && ran.err.contains(aside), "{}", ran.err);
         assert_eq!(place.read(&journal(aside)), old);
         assert_eq!(place.read(&journal("sweep.jsonl")).lines().count(), 3);

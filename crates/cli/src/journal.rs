@@ -39,7 +39,7 @@ impl Journal {
         let path = folder.join(NAME);
         fs::create_dir_all(folder).map_err(|error| unwritable(folder, &error))?;
         let mut file = open(&path)?;
-        if !fresh && set_aside(cx, &path, header)? {
+        if set_aside(cx, &path, header)? {
             file = open(&path)?;
         }
         let name = path.display().to_string();
