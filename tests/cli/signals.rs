@@ -34,6 +34,16 @@ fn a_sweep_prints_what_it_has_after_each_signal() {
 }
 
 #[test]
+#[ignore = "long"]
+fn an_interrupted_check_does_not_pass_for_the_searches_that_it_has_finished() {
+    let place = Place::with(&[("s.toml", "title = 'T'\npattern = 'lock'\nduration = '3s'\n")]);
+    let child = start(&mut place.command(&["check", "s.toml", "--no-files", "--json", "--jobs", "1"]));
+    std::thread::sleep(std::time::Duration::from_secs(5));
+    let result: serde_json::Value = serde_json::from_str(&stop("-INT", child).exits(code::UNKNOWN).out).unwrap();
+    assert_eq!([&result["verdict"], &result["stopped_by"]], ["unknown", "Ctrl-C"]);
+}
+
+#[test]
 fn a_sweep_under_nohup_outlives_its_terminal() {
     let place = Place::with(&[("good.toml", GOOD)]);
     let child =

@@ -144,6 +144,9 @@ fn stored_outcomes_continue_a_sweep_only_without_a_gap() {
     drop(storing);
 
     let mut earlier = ops::sweep::Swept::begin(&lossy, &options, &limits).unwrap();
+    let mut restored = earlier.clone();
+    stored.iter().for_each(|outcome| restored.add(outcome).unwrap());
+    assert!(!restored.was_interrupted && restored.summary() == whole.summary());
     let added = [1, 0, 0, 1].map(|number| earlier.add(&stored[number]).is_ok());
     assert_eq!(added, [false, true, false, true]);
     let mut resume = |earlier| {

@@ -77,6 +77,7 @@ impl Swept {
         }
         self.tally.add(outcome);
         self.done += 1;
+        self.was_interrupted = self.done < self.subject.seeds;
         Ok(())
     }
 

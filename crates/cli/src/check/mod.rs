@@ -6,6 +6,7 @@ mod report;
 use super::files::{self, Batch, Place};
 use super::numbers::{self, thousands};
 use super::{Context, interrupt, output, progress};
+use faultlab_check::Verdict;
 use faultlab_check::exhaustive::{Options, Progress, Strategy};
 use faultlab_core::engine::{Bytes, Span};
 use faultlab_scenario::Counterexample;
@@ -128,7 +129,11 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     );
     let took = begun.elapsed();
     bar.finish_and_clear();
-    let report = report?;
+    let mut report = report?;
+    // Rising bounds end at a limit by design, but nobody has chosen the moment of a signal as one.
+    if interrupt::asked() && report.verdict == Verdict::Pass {
+        report.verdict = Verdict::Unknown;
+    }
     let written =
         report.counterexample.as_ref().filter(|_| !arguments.no_files).map(|found| write(cx, found, path, &folder));
     let files = written.as_ref().and_then(|written| written.as_ref().ok());
