@@ -167,8 +167,12 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
     };
     cures.push(more.clone());
     if !more.changes.is_empty() && !has_replica_only {
-        cures.push(with_retry(names[0], elsewhere, false));
-        cures.extend(as_now.map(|retry| with_retry(names[1], retry, true)));
+        let retries = [(names[0], Some(elsewhere), false), (names[1], as_now, true)];
+        // Nobody calls the consumer of a queue, so there may be nothing to retry.
+        let retries = retries.into_iter().filter_map(|(name, retry, is_fallback)| {
+            Some(with_retry(name, retry.filter(|retry| !retry.changes.is_empty())?, is_fallback))
+        });
+        cures.extend(retries);
     }
     cures.extend(combined.into_iter().flatten());
     cures
