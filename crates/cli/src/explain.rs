@@ -86,21 +86,20 @@ pub(super) fn text(cx: &Context, arguments: &Arguments) -> super::Result<String>
     let locale = Locale::chosen(arguments.lang).map_err(|why| Failure::input(why, "or use the option `--lang`"))?;
     book.dictionary = cx.dictionary(locale);
     let name = arguments.name.join(" ");
-    // The simulator's names are all in lower case.
-    let lower = name.to_lowercase();
-    if arguments.json && ["", "nemesis", "order", "scenario"].contains(&lower.as_str()) {
-        let help = "leave out --json; `faultlab list --json` has the patterns, and `faultlab schema` every setting";
-        return Err(Failure::input("this explanation has no JSON", help));
-    }
     if name.is_empty() {
         return Ok(overview::topics(cx, &book));
     }
+    // The simulator's names are all in lower case.
+    let lower = name.to_lowercase();
     let text = of_pattern(cx, &lower, &book, arguments)
         .or_else(|| of_topic(cx, &lower, arguments))
         .or_else(|| of_product(cx, &lower, &book, arguments.json))
         .or_else(|| of_property(cx, &lower, &book, arguments.json))
         .or_else(|| of_book(cx, &lower, &book, arguments));
-    text.ok_or_else(|| unknown(cx, &name, &book))
+    text.ok_or_else(|| match overview::TOPICS.contains(&lower.as_str()) {
+        true => Failure::input(format!("the topic `{lower}` has no JSON"), "leave out --json"),
+        false => unknown(cx, &name, &book),
+    })
 }
 
 fn of_pattern(cx: &Context, name: &str, book: &Book, arguments: &Arguments) -> Option<String> {
