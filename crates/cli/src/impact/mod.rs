@@ -54,7 +54,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "SHARE")]
     tolerate: Option<Share>,
 
-    /// Print every row, and not only the worst
+    /// Print every row, the rollouts and peaks, the lines of each cure, and all notes
     #[arg(long, short, conflicts_with = "json")]
     verbose: bool,
 

@@ -11,13 +11,14 @@ use faultlab_ops::impact::{Comparison, Fault, Loss, Ranking, Row, Scope};
 use std::fmt::Write as _;
 use std::path::Path;
 
-/// How many rows and events fit on a screen with the cures.
+/// How many rows and events a comment on a pull request shows, and how many rows and cures fit on a screen.
 const SHOWN: usize = 10;
-const EVENTS_SHOWN: usize = 5;
+const ROWS_ON_SCREEN: usize = 8;
+const CURES_ON_SCREEN: usize = 3;
 
 /// The ranking for a terminal. `folder` has the files that were written.
-pub(crate) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -> String {
-    let document = summarised(ranking, is_verbose, EVENTS_SHOWN, layout::width());
+pub(super) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_verbose: bool) -> String {
+    let document = if is_verbose { detailed(ranking, usize::MAX, layout::width()) } else { screen(ranking) };
     let mut out = document.terminal(layout::width());
     if let (Some(folder), Some(worst)) = (folder, ranking.rows.first()) {
         out.extend((!matches!(document.0.last(), Some(Block::Fact(..)))).then_some('\n'));
@@ -27,19 +28,47 @@ pub(crate) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_ve
     out
 }
 
-pub(super) fn markdown(ranking: &Ranking, is_verbose: bool) -> String {
-    summarised(ranking, is_verbose, SHOWN, WIDEST).markdown()
+/// The same for an assistant, which cannot open the page for the lines of a cure.
+pub(crate) fn with_cures(ranking: &Ranking) -> String {
+    detailed(ranking, SHOWN, layout::width()).terminal(layout::width())
 }
 
-/// The worst rows or all of them, and their cures.
-fn summarised(ranking: &Ranking, is_verbose: bool, events_shown: usize, width: usize) -> Document {
-    let shown = |most| if is_verbose { usize::MAX } else { most };
+pub(super) fn markdown(ranking: &Ranking, is_verbose: bool) -> String {
+    detailed(ranking, if is_verbose { usize::MAX } else { SHOWN }, WIDEST).markdown()
+}
+
+/// The worst rows with the best cure of each, and only those remarks that change what the numbers mean.
+fn screen(ranking: &Ranking) -> Document {
     let mut blocks = vec![
         Block::Heading(ranking.title.clone()),
         Block::Note(words::method(ranking)),
-        failures(ranking, shown(SHOWN)),
+        failures(ranking, ROWS_ON_SCREEN),
         single_points(ranking),
-        events(ranking, shown(events_shown)),
+    ];
+    let card = |row: &Row| {
+        let best = row.helpful().next().map(|tried| format!("{}: {}", tried.cure.name, words::effect(row, tried)));
+        let item = Block::Item(Some(best.is_some()), best.unwrap_or_else(|| "no cure that was tried helps".into()));
+        Document(vec![Block::Heading(words::failure(row)), item])
+    };
+    let tried = ranking.rows.iter().filter(|row| !row.cures.is_empty());
+    blocks.push(Block::Cards(tried.take(CURES_ON_SCREEN).map(card).collect()));
+    let (others, mut remarks): (Vec<_>, Vec<_>) =
+        words::remarks(ranking).into_iter().partition(|(about, _)| ["Assumed", "Note"].contains(about));
+    remarks.extend(ranking.missed.iter().map(|missed| ("Objective", format!("Even without a fault, {missed}."))));
+    let notes = count(others.len() as u64, "note");
+    remarks.push(("More", format!("--verbose adds rollouts and peaks, the lines of each cure, and {notes}.")));
+    blocks.extend(facts(remarks));
+    Document(blocks)
+}
+
+/// So many rows and events, and their cures.
+fn detailed(ranking: &Ranking, shown: usize, width: usize) -> Document {
+    let mut blocks = vec![
+        Block::Heading(ranking.title.clone()),
+        Block::Note(words::method(ranking)),
+        failures(ranking, shown),
+        single_points(ranking),
+        events(ranking, shown),
         Block::Cards(cures(ranking, 1, width)),
     ];
     blocks.extend(facts(words::remarks(ranking)));
@@ -187,6 +216,7 @@ fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, String)> {
 fn summary(comparison: &Comparison) -> String {
     match comparison.worse.len() as u64 {
         _ if comparison.without_faults.is_some() => "it is worse even without a fault".to_owned(),
+        0 if !comparison.undecided.is_empty() => "further seeds could not tell a difference from chance".to_owned(),
         0 if comparison.is_complete && comparison.mended.is_some() => "it works again".to_owned(),
         0 if comparison.is_complete => "no failure costs more than before".to_owned(),
         0 => "some runs reached their limit of events".to_owned(),
@@ -212,6 +242,10 @@ pub(super) fn tolerance(ranking: &Ranking, tolerated: Share) -> (Verdict, String
             }
             reason
         }
+        Verdict::Unknown if !worse.is_empty() => format!(
+            "more than {tolerated} is lost only by what the import has guessed: {}; check that, and take it out of `unconfirmed`",
+            worse.join(", ")
+        ),
         Verdict::Unknown if !ranking.untested().is_empty() => {
             format!("too few requests go to {} to show a failure; choose a longer --for", ranking.untested().join(", "))
         }

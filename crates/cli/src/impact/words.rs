@@ -73,10 +73,16 @@ pub(super) fn single_points(ranking: &Ranking) -> String {
         if details.is_empty() { name.clone() } else { format!("{name} ({})", details.join(", ")) }
     };
     let points: Vec<String> = ranking.fatal_rows().map(point).collect();
-    match points.is_empty() {
-        true if ranking.is_complete() => "none".to_owned(),
+    let unconfirmed = ranking.unconfirmed_points().join(", ");
+    let confirmed = match points.is_empty() {
+        true if ranking.is_complete() && unconfirmed.is_empty() => "none".to_owned(),
         true => "unknown".to_owned(),
         false => points.join(", "),
+    };
+    if unconfirmed.is_empty() {
+        confirmed
+    } else {
+        format!("{confirmed}. If the import has guessed right: {unconfirmed}")
     }
 }
 
@@ -194,7 +200,8 @@ pub(super) fn remarks_on(comparison: &Comparison) -> Vec<(&'static str, String)>
     let rollouts = comparison.worse.iter().filter(|it| it.fault == Fault::Rollout).map(|it| &it.target);
     let rollouts =
         rollouts.filter_map(|it| Some(("Assumed", format!("For a rollout of {}: {}.", it.name, it.assumed.as_ref()?))));
-    renamed.chain(rollouts).chain(mended).chain(notes).collect()
+    let undecided = comparison.undecided.iter().map(|what| ("Unknown", what.clone()));
+    undecided.chain(renamed).chain(rollouts).chain(mended).chain(notes).collect()
 }
 
 /// What the reader should know beside the numbers, each with a word for what it is.

@@ -146,6 +146,8 @@ pub struct Search {
     pub refused: Option<(u64, String)>,
     /// The number of instances to which an autoscaler goes from the limit, if the objective fails there.
     pub(super) drifts_to: Option<u64>,
+    /// Whether the system was still overloaded at the lowest rate that gives a run enough requests.
+    pub(super) lacks_requests: bool,
 }
 
 impl Search {
@@ -176,6 +178,15 @@ impl Search {
 pub struct Answer(pub(super) Vec<Search>);
 
 impl Answer {
+    /// Takes over the runs of a rougher answer that lie well below its own. They give the chart its shape.
+    pub(super) fn with_lower_trials_of(mut self, mut rough: Self) -> Self {
+        let lowest = self.0[0].trials.iter().map(|trial| trial.value).min().unwrap_or(0);
+        let lower =
+            rough.0.remove(0).trials.into_iter().filter(|trial| trial.holds && trial.value < lowest - lowest / 10);
+        self.0[0].trials.extend(lower);
+        self
+    }
+
     /// One search for each seed. If the first finds no limit, it is the only one.
     pub fn searches(&self) -> &[Search] {
         &self.0
@@ -199,7 +210,7 @@ impl Answer {
     /// Whether it is unknown if any value meets the condition.
     pub fn is_unknown(&self) -> bool {
         match self.edge() {
-            Some(Edge::Never(_)) => self.cut_short_at().is_some(),
+            Some(Edge::Never(_)) => self.cut_short_at().is_some() || self.0[0].lacks_requests,
             edge => edge.is_none(),
         }
     }

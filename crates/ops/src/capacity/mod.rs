@@ -2,11 +2,12 @@
 //!
 //! A `search` changes one `setting` until `[expect]` stops holding. Each `question` is such a search under several seeds: without faults,
 //! with the faults of the file, and after an overload. Each has an `answer`, and a `relief` that confirms its bottleneck.
-//! The `situation` is the file with what the question adds.
+//! The `situation` is the file with what the question adds, and `sample` says how long its runs are.
 
 mod answer;
 mod question;
 mod relief;
+mod sample;
 mod search;
 mod setting;
 mod situation;
@@ -25,6 +26,7 @@ use faultlab_core::engine::Rate;
 use faultlab_core::sim::End;
 use faultlab_scenario::RunReport;
 use question::{Question, Searcher};
+use sample::Sampling;
 use situation::{FAULTS, Situation};
 
 /// What is searched.
@@ -137,10 +139,9 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         }
         control.step(0, None)?;
         let mut situation = Situation::of(Subject::of(loaded)?, loaded.scenario().pattern(), options)?;
-        let written = situation.lengthen(options)?;
+        let (written, rate) = situation.lengthen(options)?;
         check_objective(&situation.subject.name, &written)?;
-        let rate = Setting::rate(&situation.subject, &written);
-        let guess = question::nearly_full(rate.start, &written).filter(|_| options.vary.is_none());
+        let guess = question::nearly_full(rate.first(), &written).filter(|_| options.vary.is_none());
         let bound = if written.pattern == SERVICES { situation.bound_failures(&rate, options)? } else { None };
         let healthy = &situation.without_faults().with(bound.as_slice())?;
         let written = if bound.is_some() { healthy.run(&[], None)? } else { written };
@@ -148,7 +149,6 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
             Some(key) => situation.setting(key)?,
             None => rate,
         };
-        let setting = Setting { is_after_loss: options.lose.is_some(), ..setting };
         situation.note_autoscalers(&setting);
         // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
         situation.subject.read(&setting.changes(&situation.subject, setting.start).unwrap_or_default())?;
@@ -157,20 +157,35 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         let mut searcher = Searcher { seeds, runs: 0, control };
         let table = setting.key.as_deref().and_then(changes::keys).and_then(|keys| keys.into_iter().next());
         let is_of_faults = table.is_some_and(|table| FAULTS.contains(&&*table));
-        let attempt = |value, seed, detail| match is_of_faults {
+        let attempt = |setting: &Setting, value, seed, detail| match is_of_faults {
             // Without faults no value makes a difference, and only the first seed is asked for.
             true => Ok((question::unmet(&written).next().is_none(), written.clone())),
-            false => question::objective(healthy, &setting, value, seed, detail),
+            false => question::objective(healthy, setting, value, seed, detail),
         };
         let side = setting.key.is_none().then_some(Side::Below);
-        let without_faults = Question { start: setting.first(), guess, side, attempt: &attempt };
-        let (mut first, faulty) = limits(without_faults, &setting, &mut situation, &mut searcher)?;
+        let rough_setting = setting.clone();
+        let rough_attempt = |value, seed, detail| attempt(&rough_setting, value, seed, detail);
+        let rough = Question { start: setting.first(), guess, step: 100, side, attempt: &rough_attempt };
+        let mut first = searcher.answer(&[rough])?.remove(0);
+        let refined = setting.sampling.refined(healthy, &first).filter(|_| setting.key.is_none());
+        let setting = Setting { sampling: refined.unwrap_or(setting.sampling), ..setting };
+        let without_faults =
+            Question { attempt: &|value, seed, detail| attempt(&setting, value, seed, detail), ..rough };
+        if let Some((start, _)) = first.median().filter(|_| refined.is_some()) {
+            let exact = searcher.answer(&[Question { start, guess: None, step: 4, ..without_faults }])?.remove(0);
+            first = exact.with_lower_trials_of(first);
+        }
+        let mut faulty = limits(&mut first, without_faults, &setting, &mut situation, &mut searcher)?;
+        situation.sampling = setting.sampling;
+        if setting.key.is_none() {
+            judge_samples(&mut first, faulty.as_mut(), &mut situation);
+        }
         if !is_of_faults {
             relief::add(&mut first, healthy, &setting);
         }
         searcher.control.step(searcher.runs, None)?;
         let is_load = setting.key.is_none() && written.pattern == SERVICES;
-        let recovery = if is_load { recovery(healthy, &first, &mut searcher)? } else { None };
+        let recovery = if is_load { recovery(healthy, &first, situation.sampling, &mut searcher)? } else { None };
         if let Some((overload, _)) = &recovery {
             situation.note_short_overload(overload.lasts);
         }
@@ -179,30 +194,29 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
     })
 }
 
-/// The limit without faults, and that with them if there are any. Of several places, the situation loses the one that costs most.
+/// Completes the limit without faults, and finds that with them if there are any. Of several places, the situation loses the one that costs most.
 fn limits(
+    first: &mut Answer,
     without_faults: Question,
     setting: &Setting,
     situation: &mut Situation,
     searcher: &mut Searcher,
-) -> Result<(Answer, Option<Answer>)> {
+) -> Result<Option<Answer>> {
     let subjects = situation.with_faults()?;
     let attempt = |subject| move |value, seed, detail| question::objective(subject, setting, value, seed, detail);
     let attempts: Vec<_> = subjects.iter().map(attempt).collect();
-    let mut questions = vec![without_faults];
-    questions.extend(attempts.iter().map(|attempt| Question { guess: None, attempt, ..without_faults }));
-    let mut answers = searcher.answer(&questions)?.into_iter();
-    let mut first = answers.next().expect("there is a first question");
-    searcher.explain(&mut first, &questions[0])?;
-    follow_autoscaler(&mut first, &without_faults, &situation.without_faults(), setting);
+    let questions = Vec::from_iter(attempts.iter().map(|attempt| Question { guess: None, attempt, ..without_faults }));
+    let answers = searcher.answer(&questions)?.into_iter();
+    searcher.explain(first, &without_faults)?;
+    follow_autoscaler(first, &without_faults, &situation.without_faults(), setting);
     // A reader who learns how many instances are too many still needs to know how many are too few.
     let fewest = setting.key.as_ref().filter(|key| key.ends_with(".instances")).map(|_| 1);
-    find_other_edge(&mut first, &without_faults, fewest);
+    find_other_edge(first, &without_faults, fewest);
     let Some((place, mut worst)) = answers.enumerate().min_by_key(|(_, answer)| answer.generosity()) else {
-        return Ok((first, None));
+        return Ok(None);
     };
-    searcher.explain(&mut worst, &questions[1 + place])?;
-    follow_autoscaler(&mut worst, &questions[1 + place], &subjects[place], setting);
+    searcher.explain(&mut worst, &questions[place])?;
+    follow_autoscaler(&mut worst, &questions[place], &subjects[place], setting);
     // "At least" without faults and "up to" with them would read as a range in which all is well.
     let is_opposite = first.edge().and_then(Edge::side) != worst.edge().and_then(Edge::side);
     let opposite = first.median().map(|(limit, _)| limit).filter(|_| is_opposite);
@@ -220,7 +234,28 @@ fn limits(
     if subjects.len() > 1 {
         situation.lose(place)?;
     }
-    Ok((first, Some(worst)))
+    Ok(Some(worst))
+}
+
+/// A run whose length is fixed has too few requests below some rate. If the system is overloaded even there, its limit is unknown.
+fn judge_samples(healthy: &mut Answer, faulty: Option<&mut Answer>, situation: &mut Situation) {
+    let limit = healthy.median().map(|(limit, _)| limit);
+    let lengthened = limit.and_then(|limit| situation.sampling.duration(&situation.without_faults(), limit));
+    situation
+        .notes
+        .extend(lengthened.map(|time| format!("A run at the limit lasts {time}, so that it has enough requests.")));
+    let is_saturated = healthy.best_failure().and_then(|trial| trial.report.graph()?.saturated()).is_some();
+    for answer in [healthy].into_iter().chain(faulty) {
+        if let Some(Edge::Never(lowest)) = answer.edge()
+            && limit.map_or(is_saturated, |limit| limit < lowest)
+        {
+            answer.0[0].lacks_requests = true;
+            let lowest = Unit::Millihertz.show(lowest);
+            situation.notes.push(format!(
+                "Below {lowest} a run has too few requests to be judged. A longer duration would decide."
+            ));
+        }
+    }
 }
 
 /// A number of instances is only where an autoscaler begins. This also tries the number at which it ends, which a run may not reach.
@@ -254,15 +289,24 @@ fn check_objective(file: &str, written: &RunReport) -> Result<()> {
 }
 
 /// The rate to which the load must fall. Above the capacity the question has no meaning, so the search ends there.
-fn recovery(healthy: &Subject, answer: &Answer, searcher: &mut Searcher) -> Result<Option<(Overload, Answer)>> {
+fn recovery(
+    healthy: &Subject,
+    answer: &Answer,
+    sampling: Sampling,
+    searcher: &mut Searcher,
+) -> Result<Option<(Overload, Answer)>> {
     let Some((capacity, search)) = answer.median() else { return Ok(None) };
-    let overload = search.trial_at(capacity).and_then(|trial| Overload::new(healthy, capacity, &trial.report));
+    // Whether a system comes back shows in far fewer requests than a percentile does.
+    let duration = sampling.with_requests(400).duration(healthy, capacity);
+    let duration = duration.or(changes::parsed(&healthy.complete, &["duration"])).unwrap_or_default();
+    let overload =
+        search.trial_at(capacity).and_then(|trial| Overload::new(healthy, capacity, &trial.report, duration));
     let Some(overload) = overload else { return Ok(None) };
     // A short run has few requests at any rate, and the search must still come well below the capacity.
     let is_judged = |rate| rate <= capacity && (rate >= capacity / 8 || overload.has_enough_requests(rate));
     let recovers = |rate, seed, _| if is_judged(rate) { overload.recovers(rate, seed) } else { Err(None) };
     let answer = searcher
-        .answer(&[Question { start: capacity, guess: None, side: Some(Side::Below), attempt: &recovers }])?
+        .answer(&[Question { start: capacity, guess: None, step: 100, side: Some(Side::Below), attempt: &recovers }])?
         .pop();
     Ok(answer.map(|answer| (overload, answer)))
 }

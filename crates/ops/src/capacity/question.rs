@@ -4,13 +4,14 @@ use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
 use crate::changes::parsed;
-use crate::what_if::{Count, Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
+use crate::what_if::{Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
+use faultlab_experiment::Count;
 use faultlab_scenario::{Limit, PropertyReport, RunOptions, RunReport, Status};
 
 /// A search does not lower the rate to fewer requests than this in a run. So few could meet an objective by chance.
@@ -49,6 +50,8 @@ pub(super) struct Question<'q> {
     pub(super) start: u64,
     /// A higher value near which the edge is expected.
     pub(super) guess: Option<u64>,
+    /// The first step in percent.
+    pub(super) step: u64,
     pub(super) side: Option<Side>,
     pub(super) attempt: Try<'q>,
 }
@@ -64,7 +67,7 @@ impl Searcher<'_, '_> {
     /// The first seed doubles its way to the edge, or goes to the guess. The others begin there with small steps, which saves half of their runs.
     pub(super) fn answer(&mut self, questions: &[Question]) -> Result<Vec<Answer>> {
         let seeds = self.seeds.clone();
-        let first = |number: usize| search(seeds[0], &questions[number], 100);
+        let first = |number: usize| search(seeds[0], &questions[number]);
         let firsts = self.search_all(questions.len(), &first)?;
         let mut others = Vec::new();
         for (question, first) in firsts.iter().enumerate() {
@@ -73,7 +76,7 @@ impl Searcher<'_, '_> {
         }
         let other = |number: usize| {
             let (question, seed, limit, side) = others[number];
-            search(seed, &Question { start: limit, guess: None, side, attempt: questions[question].attempt }, 2)
+            search(seed, &Question { start: limit, guess: None, step: 2, side, attempt: questions[question].attempt })
         };
         let mut answers: Vec<Answer> = firsts.into_iter().map(|first| Answer(vec![first])).collect();
         for (search, (question, ..)) in self.search_all(others.len(), &other)?.into_iter().zip(&others) {
@@ -107,9 +110,16 @@ impl Searcher<'_, '_> {
     }
 }
 
-/// Searches with a first step of so many percent.
-fn search(seed: u64, &Question { start, guess, side, attempt }: &Question, step: u64) -> Search {
-    let mut found = Search { seed, edge: None, trials: Vec::new(), cut_short_at: None, refused: None, drifts_to: None };
+fn search(seed: u64, &Question { start, guess, step, side, attempt }: &Question) -> Search {
+    let mut found = Search {
+        seed,
+        edge: None,
+        trials: Vec::new(),
+        cut_short_at: None,
+        refused: None,
+        drifts_to: None,
+        lacks_requests: false,
+    };
     let probe = &mut |value| found.probe(value, attempt);
     // The run halfway gives the chart its shape, and costs little.
     let guess =
@@ -222,7 +232,7 @@ pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: 
         scenario.check_causes(&mut run);
     }
     let holds = unmet(&run).next().is_none();
-    let is_too_quiet = setting.key.is_none() && value < setting.start && run.stats.invoked < FEWEST;
+    let is_too_quiet = setting.key.is_none() && value < setting.first() && run.stats.invoked < FEWEST;
     (run.end != End::Finished || !is_too_quiet).then_some((holds, run)).ok_or(None)
 }
 
@@ -254,11 +264,11 @@ pub struct Overload {
 
 impl Overload {
     /// Finds a rate that really overloads the system. A strict objective can fail long before anything saturates.
-    pub(super) fn new(subject: &Subject, capacity: u64, at_capacity: &RunReport) -> Option<Self> {
+    pub(super) fn new(subject: &Subject, capacity: u64, at_capacity: &RunReport, duration: Span) -> Option<Self> {
         let subject = subject.with(&subject.at_rate(setting::rate(capacity))).ok()?;
         let scaled = subject.scaled(None).into_iter().flat_map(|service| service.changes);
         let subject = subject.with(&scaled.collect::<Vec<_>>()).ok()?;
-        let lasts = at_capacity.duration / 4;
+        let lasts = duration / 4;
         let slow = percentile_99(&at_capacity.stats.series).times(2);
         let normal = Normal::of(&counts(&at_capacity.stats.series, slow), at_capacity.stats.series.width());
         let is_normal = |run: &RunReport, peak| {
@@ -271,7 +281,7 @@ impl Overload {
             run.is_ok_and(|run| run.end == End::Finished && !is_normal(&run, *peak))
         })?;
         // The instances that an overload calls for may do harm of their own, as when they exhaust a database.
-        let watched = at_capacity.duration - lasts + subject.time_to_scale();
+        let watched = duration - lasts + subject.time_to_scale();
         // A message that failed during the overload is still in its queue until it is delivered again.
         let pause = |(queue, _)| parsed::<Span>(&subject.complete, &["config", "queues", queue, "redeliver_after"]);
         let pause = subject.consumers().filter_map(pause).max().unwrap_or_default();

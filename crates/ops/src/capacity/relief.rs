@@ -11,6 +11,7 @@ use crate::changes::{self, entries, get, merged};
 use crate::what_if::{Subject, key_of};
 use faultlab_core::engine::{Bytes, Share};
 use faultlab_core::sim::End;
+use faultlab_experiment::minimal;
 use faultlab_report::graph::{CallGraph, Kind, Numbers, Service};
 use faultlab_scenario::Document;
 use toml::{Table, Value};
@@ -95,12 +96,9 @@ fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Rel
         latest = run(&changes(&doubled));
     }
     // Without the last one the run has failed already.
-    for index in (0..doubled.len() - 1).rev() {
-        let resource = doubled.remove(index);
-        if !run(&changes(&doubled)).is_some_and(|trial| trial.holds) {
-            doubled.insert(index, resource);
-        }
-    }
+    let last = Vec::from_iter(doubled.pop());
+    let is_enough = |others: &[Resource]| run(&changes(&[others, &last].concat())).is_some_and(|trial| trial.holds);
+    let doubled = [minimal(doubled, is_enough), last].concat();
     Relief { value, changes: changes(&doubled), services: doubled.into_iter().map(|it| it.service).collect() }
 }
 

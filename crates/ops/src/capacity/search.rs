@@ -60,8 +60,8 @@ pub(super) type Probe<'p> = &'p mut dyn FnMut(u64) -> Result<bool, Stop>;
 /// A search ends when it has the edge to one part in so many.
 const PRECISION: u64 = 100;
 
-/// How many steps a search takes in one direction. With the value doubled in each, that is a thousandfold.
-const STEPS: u32 = 10;
+/// How many steps a search takes. With the value doubled in each, that is a millionfold in one direction, or a thousandfold in both.
+const STEPS: usize = 20;
 
 /// Searches from `start`, with a first step of so many percent. If the side is not known, it looks in both directions by turns.
 pub(super) fn edge(start: u64, step: u64, side: Option<Side>, probe: Probe) -> Option<Edge> {
@@ -72,7 +72,7 @@ pub(super) fn edge(start: u64, step: u64, side: Option<Side>, probe: Probe) -> O
         None => vec![(false, start), (true, start)],
     };
     let mut last = start;
-    for taken in 0..STEPS {
+    for taken in 0..STEPS / walks.len() {
         let percent = (step << taken).min(100);
         let mut going_on = Vec::new();
         for (is_up, from) in walks {

@@ -1,5 +1,6 @@
 //! The setting that a search changes, as a whole number.
 
+use super::sample::Sampling;
 use super::search::rounded;
 use super::situation::FAULTS;
 use crate::changes::{self, get};
@@ -112,21 +113,29 @@ pub struct Setting {
     pub start: u64,
     /// Whether the file has no value, so that this one is measured in a run.
     pub is_measured: bool,
-    /// Whether the faults of its runs are a loss that happened long ago.
-    pub(super) is_after_loss: bool,
+    /// A lower value at which the search begins, because a run at the file's would take too long.
+    pub(super) lowered: Option<u64>,
+    pub(super) sampling: Sampling,
 }
 
 impl Setting {
     /// The rate of requests: that of the file, of its curve's peak, or that at which its clients asked in this run.
-    pub(super) fn rate(subject: &Subject, run: &RunReport) -> Self {
+    pub(super) fn rate(subject: &Subject, run: &RunReport, sampling: Sampling) -> Self {
         let peak = subject.curve().into_iter().map(|(_, rate)| rate.as_millihertz()).max();
         let written = get(&subject.written, &["workload", "pace", "rate"]).and_then(read).map(|(_, rate)| rate);
         let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.duration.as_nanos().max(1));
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
-        Self { key: None, unit: Unit::Millihertz, start, is_measured: peak.or(written).is_none(), is_after_loss: false }
+        Self {
+            key: None,
+            unit: Unit::Millihertz,
+            start,
+            is_measured: peak.or(written).is_none(),
+            lowered: None,
+            sampling,
+        }
     }
 
-    pub(super) fn named(subject: &Subject, key: &str) -> Result<Self> {
+    pub(super) fn named(subject: &Subject, key: &str, sampling: Sampling) -> Result<Self> {
         // `shop.instances` is short for the setting of a service.
         let of_service =
             key.split_once('.').filter(|(service, _)| subject.services().any(|(name, _)| name == *service));
@@ -148,7 +157,7 @@ impl Setting {
             let message = format!("--vary {key}: {value} is no count, rate, length of time or share");
             return Err(Error::input(message, "name one number; a key within a table follows a dot"));
         };
-        Ok(Self { key: Some(key.to_owned()), unit, start, is_measured: false, is_after_loss: false })
+        Ok(Self { key: Some(key.to_owned()), unit, start, is_measured: false, lowered: None, sampling })
     }
 
     /// Where a search begins. From nothing, doubling would take too long to come to a share or a time that matters.
@@ -156,7 +165,7 @@ impl Setting {
         match (self.start, self.unit) {
             (0, Unit::PartsPerMillion) => 1_000,
             (0, Unit::Nanoseconds) => 10_000_000,
-            (start, _) => start,
+            (start, _) => self.lowered.unwrap_or(start),
         }
     }
 
@@ -166,9 +175,11 @@ impl Setting {
         scaled.map(|(name, _)| name).filter(|name| self.key != Some(key_of(name, "instances"))).collect()
     }
 
-    /// The [changes](Self::changes) for a value, and those that let autoscalers begin with the instances that they then keep.
+    /// The [changes](Self::changes) for a value, with a duration that gives a sample, and the instances that autoscalers then keep.
     pub(super) fn settled(&self, subject: &Subject, value: u64) -> Option<Vec<String>> {
         let mut changes = self.changes(subject, value)?;
+        let duration = self.sampling.duration(subject, value).filter(|_| self.key.is_none());
+        changes.extend(duration.map(|duration| format!("duration={duration}")));
         let settling = self.settling(subject);
         if !settling.is_empty() {
             let scaled = self.scaled(subject, value).into_iter().filter(|service| settling.contains(&&*service.name));
@@ -181,7 +192,8 @@ impl Setting {
     fn scaled(&self, subject: &Subject, value: u64) -> Vec<Scaled> {
         let changed = self.changes(subject, value).and_then(|changes| subject.with(&changes).ok());
         // The file's own faults come as a surprise.
-        let changed = changed.map(|changed| if self.is_after_loss { changed } else { changed.without(FAULTS) });
+        let changed =
+            changed.map(|changed| if self.sampling.is_after_loss { changed } else { changed.without(FAULTS) });
         changed.map_or(Vec::new(), |changed| changed.scaled(None))
     }
 

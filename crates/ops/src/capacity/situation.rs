@@ -1,9 +1,10 @@
 //! What a question about capacity adds to the user's file: a rate, batch jobs, the loss of a zone, and a bound on failures.
 
 use super::Options;
-use super::setting::Setting;
+use super::sample::Sampling;
+use super::setting::{self, Setting};
 use crate::changes::{all_named, get, parsed};
-use crate::what_if::{SERVICES, Subject, USUAL_PLACES, key_of, unfinished_release};
+use crate::what_if::{SERVICES, Subject, USUAL_PLACES, chance, key_of, unfinished_release};
 use crate::{Error, Result};
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
@@ -23,6 +24,9 @@ const DELAYS: [&str; 2] = ["known_after", "database.failover"];
 /// A run is at least so many times as long as the work on a request.
 const ROUNDS: u64 = 50;
 
+/// The first run of a search is not lengthened to more requests than these.
+const MAX_REQUESTS: u64 = 100_000;
+
 /// For the sake of a release, a run is made half as long again at most so many times.
 const MOST_EXTENSIONS: usize = 7;
 
@@ -39,6 +43,7 @@ pub(super) struct Situation {
     pub(super) notes: Vec<String>,
     /// The zones or machines of which any may be the worst to lose, each with its name and its fault. The subject has the first.
     pub(super) places: Vec<(String, String)>,
+    pub(super) sampling: Sampling,
 }
 
 impl Situation {
@@ -50,6 +55,7 @@ impl Situation {
             changes.extend(spent_bursts(&file, &mut notes));
         }
         changes.extend(earlier_jobs(&file, &mut notes));
+        changes.extend(file.aged_caches());
         if options.rate.is_none() {
             changes.extend(whole_curve(&file, &mut notes));
         }
@@ -70,16 +76,18 @@ impl Situation {
             changes.extend([setup, after_a_loss(&file, &mut notes), vec![places[0].1.clone()]].concat());
         }
         let subject = if changes.is_empty() { file } else { file.with(&changes)? };
-        Ok(Self { subject, changes, notes, places })
+        let sampling = Sampling::of(&subject, pattern, options.lose.is_some())?;
+        Ok(Self { subject, changes, notes, places, sampling })
     }
 
     /// Idle workers absorb the first requests, so a run must be many times as long as the work on one. It must also outlast the releases,
     /// and two rounds of each batch job. This makes it so, unless the file's own faults or its curve depend on its length.
-    /// Returns the run without faults.
-    pub(super) fn lengthen(&mut self, options: &Options) -> Result<RunReport> {
+    /// Returns the run without faults, and the rate as a setting.
+    pub(super) fn lengthen(&mut self, options: &Options) -> Result<(RunReport, Setting)> {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
         let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
         let mut written = run(self)?;
+        let mut rate = Setting::rate(&self.subject, &written, self.sampling);
         let first = written.duration;
         // The second look is for work that did not end within the first run.
         for _ in 0..2 {
@@ -98,11 +106,23 @@ impl Situation {
                 ));
                 break;
             }
+            // The file's rate is only where the search begins, and may be far too high for work that takes so long.
+            let affordable = MAX_REQUESTS * 1_000_000 / needed.as_nanos().div_ceil(1_000_000);
+            if options.vary.is_none() && rate.first() > affordable {
+                rate.lowered = Some(affordable);
+                self.subject = self.subject.with(&self.subject.at_rate(setting::rate(affordable)))?;
+            }
             self.set_duration(needed)?;
             written = run(self)?;
         }
         if written.duration > first {
             self.notes.push(format!("Runs last {}, because the work on a request takes long.", written.duration));
+        }
+        // A search of the rate gives each rate its own duration.
+        if let Some(needed) = self.sampling.duration(&self.subject, rate.start).filter(|_| options.vary.is_some()) {
+            self.notes.push(format!("Runs last {needed}, so that they have enough requests."));
+            self.set_duration(needed)?;
+            written = run(self)?;
         }
         if let Some((name, needed)) = time_for_jobs(&self.subject).filter(|(_, needed)| *needed > written.duration) {
             let rounds = format!("two rounds of the load of {name} show whether a backlog is gone before the next");
@@ -117,7 +137,7 @@ impl Situation {
         }
         // The answer itself warns of a release that does not come to its end.
         if is_fixed && unfinished_release(&written).is_some() {
-            return Ok(written);
+            return Ok((written, rate));
         }
         match self.time_for_releases(&written)? {
             Some(duration) if is_fixed => self.notes.push(format!(
@@ -130,7 +150,7 @@ impl Situation {
             }
             None => {}
         }
-        Ok(written)
+        Ok((written, rate))
     }
 
     fn set_duration(&mut self, duration: Span) -> Result<()> {
@@ -182,7 +202,7 @@ impl Situation {
 
     /// The setting that `--vary` names, unless the loss has made it meaningless.
     pub(super) fn setting(&self, key: &str) -> Result<Setting> {
-        let setting = Setting::named(&self.subject, key)?;
+        let setting = Setting::named(&self.subject, key, self.sampling)?;
         let key = setting.key.as_deref().unwrap_or(key);
         if self.places.is_empty() || !DELAYS.iter().any(|delay| key.ends_with(delay)) {
             return Ok(setting);
@@ -269,11 +289,13 @@ impl Situation {
 /// One percent less than succeed under a light load.
 fn least_success(subject: &Subject, rate: &Setting) -> Result<Share> {
     let mut percent = 0;
-    for value in [rate.start, rate.start / 8, rate.start / 64] {
-        let stats = subject.run(&rate.changes(subject, value.max(1)).unwrap_or_default(), None)?.stats;
+    for value in (0..7).map(|step| rate.first() >> (3 * step)) {
+        let mut changes = rate.changes(subject, value.max(1)).unwrap_or_default();
+        changes.extend(rate.sampling.duration(subject, value).map(|duration| format!("duration={duration}")));
+        let stats = subject.run(&changes, None)?.stats;
         let failed = stats.unsuccessful();
-        // Other seeds have up to three standard deviations more.
-        let lost = ((failed + 3 * failed.isqrt()) * 100).div_ceil(stats.invoked.max(1));
+        // Other seeds may have more.
+        let lost = ((failed + chance(failed)) * 100).div_ceil(stats.invoked.max(1));
         percent = percent.max(100_u64.saturating_sub(lost));
         // A lighter load would give too few requests to count.
         if percent == 100 || stats.invoked < 800 {

@@ -9,7 +9,7 @@ use crate::what_if::{Subject, USUAL_PLACES, key_of};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::Kind;
-use toml::Table;
+use toml::{Table, Value};
 
 /// How long callers are assumed to go on asking an instance that stops.
 const KNOWN_AFTER: Span = Span::from_secs(1);
@@ -93,8 +93,10 @@ fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
         setup.push(format!("{}=\"0s\"", key_of(&name, "shutdown")));
         assumed.push("an instance that stops refuses new requests at once".to_owned());
     }
-    assumed
-        .extend((!says("release")).then(|| "new instances start first, and up to a quarter may be missing".to_owned()));
+    assumed.extend(
+        (!says("release") && !says("rollout"))
+            .then(|| "new instances start first, and up to a quarter may be missing".to_owned()),
+    );
     let rollout = time_to_roll_out(settings, &service);
     let assumed = (!assumed.is_empty()).then(|| assumed.join("; "));
     let target = Target::new(&name, Scope::Service { of: service.running }, vec![service], Vec::new());
@@ -104,8 +106,15 @@ fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
 /// An estimate. A run that turns out too short is made again, as after any fault.
 fn time_to_roll_out(settings: &Table, service: &Affected) -> Span {
     let instances = service.running as u64;
-    let parts = |name| instances * u64::from(parsed(settings, &["release", name]).map_or(250_000, Share::as_ppm));
-    let at_once = parts("surge").div_ceil(1_000_000) + parts("missing") / 1_000_000;
+    // A bound of the rollout is a number or a share of the instances, here in millionths of one.
+    let bound = |name, of_release| match get(settings, &["rollout", name]).and_then(Value::as_integer) {
+        Some(number) => number.unsigned_abs() * 1_000_000,
+        None => {
+            let share = parsed(settings, &["rollout", name]).or_else(|| parsed(settings, &["release", of_release]));
+            instances * u64::from(share.map_or(250_000, Share::as_ppm))
+        }
+    };
+    let at_once = bound("max_surge", "surge").div_ceil(1_000_000) + bound("max_unavailable", "missing") / 1_000_000;
     let time = |keys: &[&str]| parsed::<Span>(settings, keys).unwrap_or_default();
     let stopping = [&["release", "drain"][..], &["shutdown", "pre_stop"]].map(time).into_iter().max();
     let step = service.startup + stopping.unwrap_or_default() + KNOWN_AFTER;
@@ -119,8 +128,9 @@ fn time_to_roll_out(settings: &Table, service: &Affected) -> Span {
 fn assumed_places(subject: &Subject) -> Vec<Target> {
     let zones = subject.count("zones").unwrap_or(1);
     let instances = subject.services().filter_map(|(name, _)| subject.instances(name));
-    // So many that no machine has two instances of a service.
-    let machines = instances.fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
+    // Enough that no machine has two instances of a service, unless these are pinned to it.
+    let pinned = subject.services().filter_map(|(_, it)| usize::try_from(it.get("machine")?.as_integer()?).ok());
+    let machines = instances.chain(pinned).fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
     let has_one_zone = subject.has_one_zone();
     let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
     let mut assume = |scope: Scope, count: usize| {

@@ -2,15 +2,16 @@
 //!
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
-use super::loss::{Loss, Standards, chance, is_clearly_more, share};
+use super::loss::{Loss, Standards};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
-use crate::what_if::{Count, Subject, backlog, counts, dead_letters, key_of, outcomes, own_requests};
+use crate::what_if::{Subject, backlog, chance, counts, dead_letters, key_of, outcomes};
 use crate::{Error, Result};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
+use faultlab_experiment::Count;
 use faultlab_report::graph::{Effect, Service};
 use faultlab_scenario::{RunOptions, RunReport};
 use std::sync::OnceLock;
@@ -98,13 +99,19 @@ impl Experiment {
         Ok(Self { peak, notes, strained, ..Self::of_run(subject, healthy, &file.written, options) })
     }
 
-    /// The same for the system with a cure, or under another seed. An answer is late no later than here.
+    /// The same for the system with a cure. An answer is late no later than here.
     pub(super) fn with(&self, changes: &[String]) -> Result<Self> {
         let subject = self.subject.with(changes)?;
         let healthy = subject.run(&[duration(self.healthy.duration)], None)?;
         let mut changed = Self { peak: self.peak, ..Self::of_run(subject, healthy, &self.objective, &self.options) };
         changed.standards.tighten(&self.standards, &str::to_owned);
         Ok(changed)
+    }
+
+    /// The same system under a further seed.
+    pub(super) fn with_seed(&self, seed: u64) -> Result<Self> {
+        // TOML has no greater numbers.
+        self.with(&[format!("seed={}", seed & i64::MAX as u64)])
     }
 
     /// For faults that are half as long as this healthy run.
@@ -130,7 +137,7 @@ impl Experiment {
 
     /// A run that is also long enough for the objective, which may hang on one request in a thousand. If that does not come to its
     /// end, it is a shorter one.
-    fn long_run(&self) -> &Outcomes {
+    pub(super) fn long_run(&self) -> &Outcomes {
         let times = objective::requests_needed(&self.objective) / self.healthy.stats.invoked.max(FEWEST);
         let length = self.healthy.duration.times(times).max(self.begins() + self.lasts + self.watched());
         let longest = self.baseline(self.rung(length)).ok().flatten();
@@ -150,43 +157,21 @@ impl Experiment {
             .find_map(|bound| bound.missed)
     }
 
-    /// The same for a bound of either version, by which it also fares clearly worse than the old one.
-    pub(super) fn newly_missed(&self, old: &Self) -> Option<String> {
-        let bounds = |version: &Self| {
-            [self, old].into_iter().flat_map(|it| objective::judge(&it.objective, version.long_run())).collect()
-        };
-        let [new, old]: [Vec<_>; 2] = [self, old].map(bounds);
-        new.into_iter().zip(old).find_map(|(new, old)| new.missed.filter(|_| is_clearly_more(new.bad, old.bad)))
-    }
-
-    /// In words, if clearly more requests fail without a fault than in the old version, whatever the objective allows.
-    pub(super) fn more_failures(&self, old: &Self) -> Option<String> {
-        objective::more_failures(self.long_run(), old.long_run())
-    }
-
-    /// The share of requests that is lost without any fault, and of how many that is.
-    pub(super) fn usual_loss(&self) -> (Share, u64) {
-        let total = self.standards.total(outcomes(&self.healthy));
-        (share(total.bad, total.all), total.all)
-    }
-
-    /// The same for the requests of batch jobs.
-    pub(super) fn usual_job_loss(&self) -> (Share, u64) {
-        let Count { all, bad } = own_requests(&self.healthy);
-        (share(bad, all), all)
+    /// The requests that are lost without any fault.
+    pub(super) fn usual_loss(&self) -> Count {
+        self.standards.total(outcomes(&self.healthy))
     }
 
     /// The same for each endpoint, and for the messages that each queue gives up.
-    pub(super) fn usual_losses(&self) -> impl Iterator<Item = (&str, (Share, u64))> {
-        let parts = self.standards.by_endpoint(outcomes(&self.healthy)).chain(dead_letters(&self.healthy));
-        parts.map(|(name, Count { all, bad })| (name, (share(bad, all), all)))
+    pub(super) fn usual_losses(&self) -> impl Iterator<Item = (&str, Count)> {
+        self.standards.by_endpoint(outcomes(&self.healthy)).chain(dead_letters(&self.healthy))
     }
 
     /// The smallest loss that a run of this length can tell from the failures of the healthy one.
     pub(super) fn resolution(&self, length: Span) -> Option<Share> {
         let rung = self.rung(length);
         let total = self.standards.total(self.baseline(rung).ok()??);
-        Some(share(chance(total.bad.div_ceil(LENGTHS[rung])), (total.all - total.bad) / LENGTHS[rung]))
+        Some(Count { all: total.good() / LENGTHS[rung], bad: chance(total.bad.div_ceil(LENGTHS[rung])) }.share())
     }
 
     /// The endpoints that get fewer requests than these in the time of a fault.
@@ -249,7 +234,7 @@ impl Experiment {
     }
 
     fn unhealthy(&self, what: &str) -> Error {
-        let help = "mend that first: `faultlab run` names the service that fails, and `faultlab capacity` the load that it takes";
+        let help = "fix that first: `faultlab run` names the service that fails, and `faultlab capacity` the load that it takes";
         let help = self.notes.iter().fold(help.to_owned(), |help, note| format!("{help}\n{note}"));
         Error::input(format!("{}: {what} without any fault", self.subject.name), help)
     }

@@ -12,13 +12,13 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<
     let makes_wait = fault == Fault::Slow || fault == Fault::CutOff && has_others;
     let is_about_load = makes_wait || matches!(fault, Fault::Peak | Fault::Growth | Fault::LongPeak);
     let matters = [
-        ("calls", is_called),
+        ("calls", is_called || target.is_unconfirmed),
         ("time", is_about_load),
         ("workers", is_about_load),
         ("rate", is_about_load),
         ("timeout", makes_wait),
         ("retries", has_others),
     ];
-    let is_guessed = |name| experiment.subject.has_guessed(name);
+    let is_guessed = |name| experiment.subject.has_guessed(name) || name == "calls" && target.is_unconfirmed;
     matters.into_iter().filter(|(name, matters)| *matters && is_guessed(name)).map(|(name, _)| name).collect()
 }

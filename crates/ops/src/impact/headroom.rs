@@ -4,12 +4,12 @@
 //! longer run.
 
 use super::experiment::Experiment;
-use super::loss::is_notably_more;
 use super::targets::{Affected, Fault, Target};
 use super::{Loss, Row};
 use crate::Result;
 use crate::what_if::backlog;
 use faultlab_core::engine::Share;
+use faultlab_experiment::{Count, Test};
 
 /// From this load on, what is left of a service is worth a longer run. A mean hides that some instances get more than others.
 const TIGHT: Share = Share::from_ppm(500_000);
@@ -63,19 +63,19 @@ pub(super) fn suspects<'r>(experiment: &Experiment, rows: &'r [Row]) -> Vec<(&'r
     all.filter(is_suspect).collect()
 }
 
-/// The share by which a loss is judged and of how many that is, unless that is the chance of a rare endpoint.
-fn reliable_share(loss: &Loss) -> (Share, u64) {
-    let part = loss.leading_part().filter(|part| part.sample >= ENOUGH);
-    part.map_or((loss.of_all, loss.sample), |part| (part.share, part.sample))
+/// What a loss is judged by, unless that is the chance of a rare endpoint.
+fn reliable_count(loss: &Loss) -> Count {
+    loss.count_of(loss.leading_part().filter(|part| part.sample >= ENOUGH).map(|part| &*part.name))
 }
 
 /// In words, if a failure does more harm the longer it lasts.
 pub(super) fn growing(experiment: &Experiment, target: &Target, fault: Fault, brief: &Loss) -> Result<Option<String>> {
     let (run, loss) = experiment.run_to_the_end(target, fault, experiment.lasts.times(PROLONGED))?;
     // The worst of many stretches of time is worse than one, by chance alone.
-    let [long, short] = [&loss, brief].map(reliable_share);
-    let has_grown = is_notably_more(long, short, 4) && long.0.as_ppm() >= short.0.as_ppm() * 2;
-    let share = has_grown.then(|| format!("the loss reaches {}%", long.0.as_ppm() / 10_000));
+    let [long, short] = [&loss, brief].map(reliable_count);
+    let has_grown =
+        Test::NOTABLE.among(PROLONGED).is_worse(long, short) && long.share().as_ppm() >= short.share().as_ppm() * 2;
+    let share = has_grown.then(|| format!("the loss reaches {}%", long.share().as_ppm() / 10_000));
     let happening = target.happening(fault);
     let harm = backlog(&run).map(str::to_owned).or(share).filter(|_| loss.is_complete);
     Ok(harm.map(|harm| {

@@ -4,17 +4,15 @@
 //! answer or gets it late. Each endpoint and each queue is judged apart as well.
 
 use super::objective;
-use crate::what_if::{Count, Normal, counts, percentile_99};
+use crate::what_if::{Normal, chance, counts, percentile_99};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
+use faultlab_experiment::{Count, Test};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::Table;
-
-/// A smaller change of a loss is no news, in parts per million.
-pub(super) const NOTABLE: u32 = 20_000;
 
 /// Greater losses hardly differ: nothing works.
 pub(super) const NEARLY_ALL: Share = Share::from_ppm(950_000);
@@ -92,15 +90,19 @@ impl Loss {
         self.leading_part().map_or(self.of_all, |part| part.share)
     }
 
-    /// The share that an endpoint, a queue or all requests lost, and of how many that is.
-    pub(super) fn share_of(&self, part: Option<&str>) -> (Share, u64) {
-        let Some(name) = part else { return (self.of_all, self.sample) };
-        self.parts.iter().find(|part| part.name == name).map_or((Share::NEVER, 0), |part| (part.share, part.sample))
+    /// What an endpoint, a queue or all requests lost. A part that lost nothing has no sample.
+    pub(super) fn count_of(&self, part: Option<&str>) -> Count {
+        let Some(name) = part else { return Count::with_share(self.of_all, self.sample) };
+        self.part(name).map_or(Count::default(), |part| Count::with_share(part.share, part.sample))
     }
 
     /// The same for the messages that a queue has destroyed.
-    pub(super) fn destroyed_of(&self, queue: &str) -> (Share, u64) {
-        self.parts.iter().find(|part| part.name == queue).map_or((Share::NEVER, 0), |it| (it.destroyed, it.sample))
+    pub(super) fn destroyed_of(&self, queue: &str) -> Count {
+        self.part(queue).map_or(Count::default(), |part| Count::with_share(part.destroyed, part.sample))
+    }
+
+    fn part(&self, name: &str) -> Option<&Part> {
+        self.parts.iter().find(|part| part.name == name)
     }
 
     /// Whether the system had not recovered when the run ended.
@@ -144,8 +146,8 @@ impl Loss {
 
     /// Whether it lasts and the other does not, or loses more by enough to be news.
     pub(super) fn is_notably_worse_than(&self, other: &Self) -> bool {
-        let sampled = |loss: &Self| (loss.share(), loss.leading_part().map_or(loss.sample, |part| part.sample));
-        self.is_lasting() && !other.is_lasting() || is_notably_more(sampled(self), sampled(other), 4)
+        let [own, others] = [self, other].map(|loss| loss.count_of(loss.leading_part().map(|part| &*part.name)));
+        self.is_lasting() && !other.is_lasting() || Test::NOTABLE.is_worse(own, others)
     }
 
     /// Whether it lasts three seconds longer than the other, and loses a fifth more requests. Their shares may both be 100 %.
@@ -225,7 +227,7 @@ impl Standards {
 
     /// The requests of all clients in a whole run.
     pub(super) fn total(&self, run: &Outcomes) -> Count {
-        self.by_endpoint(run).map(|(_, count)| count).collect::<Vec<_>>().iter().sum()
+        self.by_endpoint(run).map(|(_, count)| count).sum()
     }
 
     /// The same for each endpoint.
@@ -308,7 +310,8 @@ impl Standards {
         for part in &mut loss.parts {
             // Even two lost requests are no chance if both went to a rare endpoint.
             part.stands_out |= part.share >= share(2, part.sample) && part.share.as_ppm() >= 10 * loss.of_all.as_ppm();
-            part.stands_out |= is_clearly_more((part.share, part.sample), (loss.of_all, loss.sample));
+            part.stands_out |=
+                Test::ANY.among(16).is_worse(Count::with_share(part.share, part.sample), Count { all: of, bad: lost });
         }
         loss
     }
@@ -385,7 +388,7 @@ impl Pair {
     /// Adds the requests of another endpoint, as far as both are decided.
     fn add(&mut self, other: &Self) {
         for (own, other) in [(&mut self.run, &other.run), (&mut self.healthy, &other.healthy)] {
-            let sums = own.iter().zip(other).map(|(own, other)| [*own, *other].iter().sum()).collect();
+            let sums = own.iter().zip(other).map(|(own, other)| *own + *other).collect();
             *own = if own.is_empty() { other.clone() } else { sums };
         }
     }
@@ -426,38 +429,8 @@ impl Pair {
     }
 }
 
-/// By how much a count of rare events may exceed its usual value by chance: four standard deviations.
-pub(super) fn chance(usual: u64) -> u64 {
-    (16 * usual).isqrt()
-}
-
-/// A part of a whole, rounded up so that one lost request is never none.
-pub(super) fn share(part: u64, whole: u64) -> Share {
-    Share::from_ppm((part * 1_000_000).div_ceil(whole.max(1)).min(1_000_000) as u32)
-}
-
-/// Whether one share exceeds another by a tenth, and by more than chance. Each comes with the number of its requests.
-pub(super) fn is_clearly_more(own: (Share, u64), other: (Share, u64)) -> bool {
-    exceeds(own, other, 4)
-}
-
-/// The same if both shares are of unrelated runs, so that the other may be low by chance too.
-pub(super) fn is_more_in_another_run(own: (Share, u64), other: (Share, u64)) -> bool {
-    let [more, fewer] = [own, other].map(|(share, _)| u64::from(share.as_ppm()) * own.1.min(other.1) / 1_000_000);
-    is_clearly_more(own, other) && more > fewer + (9 * (more + fewer)).isqrt()
-}
-
-/// The same as [`is_clearly_more`] by so many standard deviations, and by enough to be news.
-pub(super) fn is_notably_more(own: (Share, u64), other: (Share, u64), deviations: u64) -> bool {
-    own.0.as_ppm() >= other.0.as_ppm() + NOTABLE && exceeds(own, other, deviations)
-}
-
-fn exceeds((share, sample): (Share, u64), (other, other_sample): (Share, u64), deviations: u64) -> bool {
-    let [share, other] = [share, other].map(|share| u64::from(share.as_ppm()));
-    let sample = if other == 0 { sample } else { sample.min(other_sample) };
-    let variance = sample * other / 1_000_000 * (1_000_000 - other) / 1_000_000;
-    share * 10 > other * 11
-        && ((share - other) * sample).div_ceil(1_000_000) > (deviations.pow(2) * variance).isqrt() + 2
+fn share(bad: u64, all: u64) -> Share {
+    Count { all, bad }.share()
 }
 
 #[cfg(test)]

@@ -10,10 +10,11 @@
 //! | `headroom` | failures that overload what they leave |
 //! | `cures`, `timeouts`, `manifests` | what may help, as changes of the scenario and of the user's own files |
 //! | `ranking`, `guesses`, `notes` | the result, and how far it can be trusted |
-//! | `compare` | two versions of a system |
+//! | `compare`, `decline` | two versions of a system, in failures and without any |
 
 mod compare;
 mod cures;
+mod decline;
 mod events;
 mod experiment;
 mod guesses;

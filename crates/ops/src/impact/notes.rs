@@ -3,7 +3,7 @@
 use super::runner::NEIGHBOURS;
 use super::{Fault, Loss, Ranking, Row, Scope};
 use crate::changes::{get, parsed};
-use crate::what_if::failing_optional_calls;
+use crate::what_if::{failing_optional_calls, own_requests};
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::{Cause, Health, Phase};
 use faultlab_report::words::short;
@@ -19,7 +19,7 @@ const LISTED: usize = 5;
 pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let experiment = &ranking.experiment;
     let missed = ranking.missed.iter().map(|missed| format!("The objective is missed even without a fault: {missed}."));
-    let strained = strain(&experiment.healthy).map(|cause| format!("Even without a fault, {cause} Mend that first."));
+    let strained = strain(&experiment.healthy).map(|cause| format!("Even without a fault, {cause} Fix that first."));
     let mut notes: Vec<String> = missed.chain(strained).collect();
     let mut note = |names: Vec<String>, text: &str| {
         let more = names.len().saturating_sub(LISTED);
@@ -73,7 +73,7 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     note(failing_optional_calls(&experiment.healthy), text);
 
     let jobs = subject.services().filter(|(_, settings)| settings.contains_key("load"));
-    let failed = match experiment.usual_job_loss().0.as_ppm() / 10_000 {
+    let failed = match own_requests(&experiment.healthy).share().as_ppm() / 10_000 {
         0 => String::new(),
         percent => format!(" Even without a fault, {percent}% of them fail."),
     };
@@ -85,7 +85,7 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     note(Vec::from_iter(has_lasting.then(|| short(ranking.watched))), text);
 
     let patient = subject.services().filter(|(_, it)| time_to_fail_probes(it).is_some_and(|time| time > ranking.lasts));
-    let text = "The probes of {} take longer to act than a fault lasts. A longer --for shows what they mend or break.";
+    let text = "The probes of {} take longer to act than a fault lasts. A longer --for shows what they fix or break.";
     note(patient.map(|(name, _)| name.to_owned()).collect(), text);
 
     let is_set = |settings: &Table, name| get(settings, &["probe", name]) == Some(&true.into());

@@ -1,11 +1,11 @@
 //! The bounds of `[expect]` that do not depend on the length of a run, and whether a run without faults meets them.
 
-use super::loss::{chance, is_clearly_more, share};
 use crate::changes::get;
-use crate::what_if::{Count, counts};
+use crate::what_if::{chance, counts};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Share, Span};
+use faultlab_experiment::Count;
 use faultlab_scenario::{Bound, Limit};
 use toml::Table;
 
@@ -21,8 +21,8 @@ const LATENCIES: [(&str, u64); 5] = [
 
 /// How a run fares by one bound.
 pub(super) struct Judged {
-    /// The share that is too slow or fails, and of how many that is.
-    pub(super) bad: (Share, u64),
+    /// The requests that are too slow or fail are bad.
+    pub(super) count: Count,
     /// If that is more than the bound allows, by more than a few requests: in words.
     pub(super) missed: Option<String>,
     /// Whether chance cannot explain the excess.
@@ -53,12 +53,11 @@ pub(super) fn requests_needed(file: &Table) -> u64 {
 /// A run by each bound of the file. For one file, all runs give the same bounds in the same order.
 pub(super) fn judge(file: &Table, run: &Outcomes) -> Vec<Judged> {
     let mut all = Vec::new();
-    let mut add = |Count { all: sample, bad }, allowed_ppm: u64, words: String| {
-        let allowed = sample * allowed_ppm / 1_000_000;
-        let percent = Share::from_ppm(share(bad, sample).as_ppm().next_multiple_of(1_000));
+    let mut add = |count: Count, allowed_ppm: u64, words: String| {
+        let (bad, allowed) = (count.bad, count.all * allowed_ppm / 1_000_000);
         let is_clear = bad > allowed + chance(allowed) + 2;
-        let missed = (is_clear || bad > allowed + 3).then(|| format!("{percent} of the {words}"));
-        all.push(Judged { bad: (share(bad, sample), sample), missed, is_clear });
+        let missed = (is_clear || bad > allowed + 3).then(|| format!("{} of the {words}", percent(count)));
+        all.push(Judged { count, missed, is_clear });
     };
     for (name, allowed) in LATENCIES {
         let Some(time) = longest(file, name) else { continue };
@@ -73,24 +72,21 @@ pub(super) fn judge(file: &Table, run: &Outcomes) -> Vec<Judged> {
     }
     if let Some(least) = least(file, "endpoint_success_rate") {
         let endpoints = run.endpoints.chunks(1).map(|one| (&*one[0].0, total(one, Span::MAX)));
-        let (name, worst) = endpoints.max_by_key(|(_, count)| share(count.bad, count.all)).unwrap_or_default();
+        let (name, worst) = endpoints.max_by_key(|(_, count)| count.share()).unwrap_or_default();
         add(worst, rest(least), format!("requests to {name} fail, and endpoint_success_rate asks for {least}"));
     }
     all
 }
 
-/// In words, if clearly more requests fail in a run than in an older one. They may be all of a rare kind, and within the objective.
-pub(super) fn more_failures(new: &Outcomes, old: &Outcomes) -> Option<String> {
-    let [new, old] = [new, old].map(|run| total(&run.endpoints, Span::MAX));
-    // Failures come in bursts, and the old run may have had none by chance.
-    let is_more = is_clearly_more((share(new.bad, new.all), new.all), (share(old.bad * 2 + 1, old.all), old.all));
-    is_more.then(|| format!("{} of {} requests fail, and before it was {} of {}", new.bad, new.all, old.bad, old.all))
+/// The bad share, rounded up to a tenth of a percent.
+pub(super) fn percent(count: Count) -> Share {
+    Share::from_ppm(count.share().as_ppm().next_multiple_of(1_000))
 }
 
 /// The requests of a run without its last quarter, in which they may still be open.
-fn total(parts: &[(String, Series)], late_after: Span) -> Count {
+pub(super) fn total(parts: &[(String, Series)], late_after: Span) -> Count {
     let of = |(_, series): &(String, Series)| counts(series, late_after).into_iter().take(series.bins().len() * 3 / 4);
-    parts.iter().flat_map(of).collect::<Vec<_>>().iter().sum()
+    parts.iter().flat_map(of).sum()
 }
 
 /// The same, of which only the late answers are bad.

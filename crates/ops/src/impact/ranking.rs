@@ -162,6 +162,11 @@ impl Ranking {
         self.judged(Row::is_single_point)
     }
 
+    /// What would be one too, if an import has guessed right.
+    pub fn unconfirmed_points(&self) -> Vec<&str> {
+        self.judged(|row| row.target.is_unconfirmed && row.is_fatal()).map(|row| &*row.target.name).collect()
+    }
+
     /// What counts for a verdict: the rows, the failovers and the long crashes.
     fn counted(&self) -> impl Iterator<Item = &Row> {
         self.rows.iter().chain(self.events.iter().filter(|row| row.worst().0.is_long_absence()))
@@ -184,11 +189,15 @@ impl Ranking {
     }
 
     /// Whether the system meets its objective, and survives the failure of each instance, machine and zone with at most this loss. That
-    /// is unknown if so small a loss is below the [`resolution`](Self::resolution), or an endpoint is [untested](Self::untested).
+    /// is unknown if so small a loss is below the [`resolution`](Self::resolution), an endpoint is [untested](Self::untested), or only
+    /// [unconfirmed](Target::is_unconfirmed) targets lose more.
     pub fn verdict(&self, tolerated: Share) -> Verdict {
-        match self.missed.is_some() || self.exceeding(tolerated).next().is_some() {
+        let is_clean = self.exceeding(tolerated).next().is_none();
+        match self.missed.is_some() || self.exceeding(tolerated).any(|row| !row.target.is_unconfirmed) {
             true => Verdict::Fail,
-            false if self.is_complete() && tolerated >= self.resolution && self.untested().is_empty() => Verdict::Pass,
+            false if is_clean && self.is_complete() && tolerated >= self.resolution && self.untested().is_empty() => {
+                Verdict::Pass
+            }
             false => Verdict::Unknown,
         }
     }
@@ -268,6 +277,10 @@ impl Row {
 
     /// Whether requests need the target and nothing can take its place, or its failure loses three quarters of them in any other way.
     pub fn is_single_point(&self) -> bool {
+        self.is_fatal() && !self.target.is_unconfirmed
+    }
+
+    fn is_fatal(&self) -> bool {
         !self.target.is_service() && self.fatal_faults().next().is_some()
     }
 
@@ -285,11 +298,18 @@ impl Row {
         !self.target.is_service() && self.losses().any(|loss| loss.is_lasting() || loss.share() > tolerated)
     }
 
-    /// A run that was stopped comes before those that are known to lose nothing.
-    pub(super) fn severity(&self) -> (bool, u32, u64, bool, Option<Span>) {
+    /// A run that was stopped comes before those that are known to lose nothing. What an import has made up comes last.
+    pub(super) fn severity(&self) -> (bool, bool, u32, u64, bool, Option<Span>) {
         let shares = self.losses().map(|loss| loss.share().as_ppm()).sum();
         let lost = self.losses().map(|loss| loss.lost).sum();
         let is_stopped = self.losses().any(|loss| !loss.is_complete);
-        (self.losses().any(Loss::is_lasting), shares, lost, is_stopped, self.losses().filter_map(|loss| loss.p99).max())
+        (
+            !self.target.is_unconfirmed,
+            self.losses().any(Loss::is_lasting),
+            shares,
+            lost,
+            is_stopped,
+            self.losses().filter_map(|loss| loss.p99).max(),
+        )
     }
 }

@@ -1,12 +1,14 @@
 //! Runs many failures, and tries cures: whether each helps, what it leaves, and what it makes worse.
 
+use super::decline::decline;
 use super::experiment::Experiment;
-use super::loss::{NEARLY_ALL, NOTABLE, is_clearly_more};
+use super::loss::NEARLY_ALL;
 use super::{
     Cure, Fault, Harm, Loss, Measured, Row, Scope, Target, Tried, cures, events, guesses, headroom, manifests, targets,
 };
 use crate::{Control, Error, Progress, Result, changes};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
+use faultlab_experiment::Test;
 use std::collections::BTreeMap;
 
 /// Against how many failures of other rows a cure is tried, at most.
@@ -120,15 +122,17 @@ impl<'r, 'c> Runner<'r, 'c> {
     fn choose(&mut self, experiment: &Experiment, row: &Row, candidates: &mut [Candidate], all: &[Row]) -> Result<()> {
         let longest = all.iter().flat_map(Row::losses).map(|loss| loss.duration).max().unwrap_or_default();
         // Among cures that differ by less than is notable, the simpler one stays in front.
-        let cost = |loss: &Loss| (loss.is_lasting(), loss.share().as_ppm() / NOTABLE);
+        let cost = |loss: &Loss| (loss.is_lasting(), loss.share().as_ppm() / Test::NOTABLE.margin().as_ppm());
         candidates.order_by_key(|(tried, _)| {
             let worst = tried.remains.as_ref().map_or(&tried.loss, |(_, loss)| loss);
             (!tried.helps, cost(worst), cost(&tried.loss))
         });
         // Only the cure that is recommended is worth the runs.
         for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
-            let is_worse = || system.newly_missed(experiment).or_else(|| system.more_failures(experiment)).is_some();
-            if system.check_health().is_err() || is_worse() || system.collapses_within(longest) {
+            if system.check_health().is_err()
+                || decline(system, experiment, &str::to_owned)?.is_some()
+                || system.collapses_within(longest)
+            {
                 tried.helps = false;
                 continue;
             }
@@ -153,7 +157,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             let target = moved(&system, &row.target, fault)?;
             let loss = system.run(&target, fault).ok()?.judged_like(uncured);
             cure.manifests = manifests::of(&experiment.subject.written, &target, &cure);
-            let is_sound = !is_clearly_more(system.usual_loss(), experiment.usual_loss());
+            let is_sound = !Test::ANY.is_worse(system.usual_loss(), experiment.usual_loss());
             let helps = is_sound && loss.is_better_than(uncured) && !loss.is_lasting();
             Some((Tried { cure, loss, helps, remains: None, harm: None, target }, system))
         })?;

@@ -1,7 +1,7 @@
 //! The system at its busiest, as it is when it has run for a long time.
 //!
-//! A fault begins a few seconds into its run. Without these changes it would meet the instances of the night, caches whose answers are
-//! all fresh, and no batch job.
+//! A fault begins a few seconds into its run. Without these changes it would meet the instances of the night, empty caches,
+//! and no batch job.
 
 use super::experiment::duration;
 use crate::Result;
@@ -28,7 +28,8 @@ impl Steady {
     /// For faults of this length.
     pub(super) fn of(file: &Subject, lasts: Span) -> Result<Self> {
         let peak = file.curve().into_iter().map(|(_, rate)| rate).max();
-        let mut changes = [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), without_releases(file)].concat();
+        let mut changes =
+            [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), without_releases(file), file.aged_caches()].concat();
         let mut notes = Vec::from_iter(file.notes().into_iter().chain(file.note_on_brokers()));
         for (name, settings) in file.services() {
             if let Some(load) = settings.get("load").filter(|_| is_scheduled(settings)) {
@@ -38,10 +39,9 @@ impl Steady {
                 ));
             }
             if let Some(ttl) = parsed::<Span>(settings, &["cache", "ttl"]).filter(|ttl| *ttl > lasts / 2) {
-                changes.push(format!("{}=true", key_of(name, "aged_cache")));
                 notes.push(format!(
-                    "The cache of {name} keeps answers for {ttl}, and here they have random ages. It hides a short failure of what \
-                     {name} calls. With few keys, chance decides how much. A --for well above {ttl} shows all of it."
+                    "The cache of {name} keeps answers for {ttl}, so it hides a short failure of what {name} calls. A --for well above \
+                     {ttl} shows all of it."
                 ));
             }
         }

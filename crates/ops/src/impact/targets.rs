@@ -149,6 +149,8 @@ pub struct Target {
     pub file: String,
     /// What had to be assumed, because the file does not say it.
     pub assumed: Option<String>,
+    /// Whether an import has only guessed that it exists, or that requests need it.
+    pub is_unconfirmed: bool,
     /// The changes that say this.
     pub(super) setup: Vec<String>,
     /// The services that are affected.
@@ -186,7 +188,18 @@ impl Affected {
 impl Target {
     pub(super) fn new(name: &str, scope: Scope, services: Vec<Affected>, nodes: Vec<String>) -> Self {
         let (name, file, setup) = (name.to_owned(), String::new(), Vec::new());
-        Self { name, scope, file, assumed: None, setup, services, nodes, index: 0, rollout: Span::ZERO }
+        Self {
+            name,
+            scope,
+            file,
+            assumed: None,
+            is_unconfirmed: false,
+            setup,
+            services,
+            nodes,
+            index: 0,
+            rollout: Span::ZERO,
+        }
     }
 
     /// Whether it is a whole service.
@@ -283,6 +296,7 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
             targets.push(Target::new(name, Scope::Service { of: *running }, vec![affected.clone()], nodes));
         }
     }
+    targets.iter_mut().for_each(|target| target.is_unconfirmed = subject.is_unconfirmed(&target.services[0].name));
     let zones = subject.count("zones").filter(|zones| *zones > 1).unwrap_or(0);
     for (scope, count) in [(Scope::Zone, zones), (Scope::Machine, subject.count("machines").unwrap_or(0))] {
         targets.extend((1..=count).filter_map(|number| place(subject, scope, number)));

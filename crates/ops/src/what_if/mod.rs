@@ -8,7 +8,7 @@ mod places;
 mod results;
 mod scaled;
 
-pub(super) use normal::{Count, Normal, counts, percentile_99};
+pub(super) use normal::{Normal, chance, counts, percentile_99};
 pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
 pub(super) use scaled::Scaled;
 
@@ -125,6 +125,12 @@ impl Subject {
         guessed.is_some_and(|guessed| guessed.contains(&what.into()))
     }
 
+    /// Whether an import has made up this service or queue, or has only weak evidence that requests reach it.
+    pub(super) fn is_unconfirmed(&self, name: &str) -> bool {
+        let unconfirmed = get(&self.complete, &["config", "unconfirmed"]).and_then(Value::as_array);
+        unconfirmed.is_some_and(|names| names.contains(&name.into()))
+    }
+
     /// How long the failover of a service takes until its callers know, if it is a database that has one.
     pub(super) fn failover(&self, service: &str) -> Option<Span> {
         let settings = get(&self.complete, &["config", "services", service])?.as_table()?;
@@ -154,6 +160,12 @@ impl Subject {
         let points = get(&self.complete, &["workload", "curve"]).and_then(Value::as_table);
         let point = |(time, rate): (&String, &Value)| Some((time.parse().ok()?, rate.as_str()?.parse().ok()?));
         points.into_iter().flatten().filter_map(point).collect::<BTreeMap<_, _>>().into_iter().collect()
+    }
+
+    /// The changes with which caches begin as after a long time in service.
+    pub(super) fn aged_caches(&self) -> Vec<String> {
+        let cached = self.services().filter(|(name, it)| it.contains_key("cache") && !self.says(name, "aged_cache"));
+        cached.map(|(name, _)| format!("{}=true", key_of(name, "aged_cache"))).collect()
     }
 
     /// The changes that make clients ask at a steady rate.

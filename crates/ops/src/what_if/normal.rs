@@ -3,23 +3,14 @@
 use faultlab_core::engine::metrics::{Bin, Series};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Rate, Span};
-use std::iter::Sum;
+use faultlab_experiment::{Count, Test};
 
 /// How many requests a window of time should have. With fewer, chance would decide whether it looks healthy.
 const SAMPLE: u64 = 50;
 
-/// The requests of some time.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Count {
-    pub(crate) all: u64,
-    /// Those that failed, got no answer or got it late.
-    pub(crate) bad: u64,
-}
-
-impl<'c> Sum<&'c Self> for Count {
-    fn sum<I: Iterator<Item = &'c Self>>(counts: I) -> Self {
-        counts.fold(Self::default(), |sum, count| Self { all: sum.all + count.all, bad: sum.bad + count.bad })
-    }
+/// By how much chance may raise a number of bad requests above its usual value, in any of the stretches of a run.
+pub(crate) fn chance(usual: u64) -> u64 {
+    Test::ANY.among(4).scatter(usual)
 }
 
 /// The requests of each slice, if an answer is late after this time.
@@ -91,9 +82,9 @@ impl Normal {
         let Count { all, bad } = window.iter().sum();
         // Clients that wait for an answer ask no more, so requests may be missing. Of a few, half may be missing by chance.
         let expected = width.times(window.len() as u64).as_nanos() / self.gap.as_nanos().max(1);
-        let is_quiet = all < expected / 2 && all + 4 * expected.isqrt() < expected;
-        // A healthy system has its usual failures, give or take four standard deviations. One request in twenty is allowed besides.
+        let is_quiet = all < expected / 2 && all + chance(expected) < expected;
+        // A healthy system has its usual failures, and some more by chance. One request in twenty is allowed besides.
         let usual = all * self.bad / 1_000;
-        !is_quiet && bad <= usual + 4 * usual.isqrt() + all.div_ceil(20).max(2)
+        !is_quiet && bad <= usual + chance(usual) + all.div_ceil(20).max(2)
     }
 }

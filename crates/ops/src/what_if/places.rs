@@ -64,7 +64,7 @@ impl Subject {
             let listed = |table| entries(get(&subject.complete, &["config", table]));
             let services = listed("services").chain(listed("queues"));
             let place = |(name, it): (&String, &toml::Value)| {
-                (name.clone(), it.get("instances").cloned(), it.get("machines").cloned())
+                (name.clone(), ["instances", "machines", "machine"].map(|key| it.get(key).cloned()))
             };
             (subject.count("zones"), subject.count("machines"), services.map(place).collect::<Vec<_>>())
         };

@@ -1,7 +1,8 @@
 //! What a run shows beside the requests of users: queues, batch jobs and optional calls.
 
-use super::{Count, PILES_UP};
+use super::PILES_UP;
 use faultlab_check::outcomes::Outcomes;
+use faultlab_experiment::Count;
 use faultlab_report::graph::{Call, CallNumbers, Kind};
 use faultlab_scenario::RunReport;
 

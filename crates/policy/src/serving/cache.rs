@@ -171,6 +171,11 @@ impl<K: Ord + Clone, V, W> Cache<K, V, W> {
         self.ends.clear();
     }
 
+    /// Whether it has an entry for a key, even an expired one, or is fetching one.
+    pub fn knows(&self, key: &K) -> bool {
+        self.entries.contains_key(key) || self.fetches.contains_key(key)
+    }
+
     /// How many entries there are, expired ones included.
     pub fn len(&self) -> usize {
         self.entries.len()

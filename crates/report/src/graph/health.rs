@@ -169,7 +169,7 @@ pub(super) fn mostly(slices: &[Numbers], holds: impl Fn(&Numbers) -> bool) -> bo
     slices.iter().filter(|numbers| holds(numbers)).count() * 2 > slices.len()
 }
 
-fn has_backlog(numbers: &Numbers) -> bool {
+pub(super) fn has_backlog(numbers: &Numbers) -> bool {
     numbers.oldest >= BACKLOG && numbers.mean_queue > 0
 }
 

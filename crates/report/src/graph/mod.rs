@@ -2,20 +2,18 @@
 //!
 //! The numbers need no trace, so they cover the whole run. A pattern gathers them, and this module reads them in two steps:
 //! `health` says how each service was in each slice, and `causes` follows each trouble up the calls to the users.
-//! If the caller can repeat the run, `controls` and `confirm` check those causes.
+//! If the caller can repeat the run, `controls` finds the causes by experiment instead, and the numbers only describe them.
 
 mod background;
 mod blocking;
 mod bottleneck;
 mod causes;
-mod confirm;
 mod controls;
 mod health;
 mod network;
 mod numbers;
 mod paths;
 mod sentence;
-mod signs;
 mod summary;
 mod times;
 mod variation;

@@ -4,12 +4,12 @@ use super::health::{
     awaited, is_rest_saturated, is_saturated, is_steadily_slow, lacks_connections, mostly, mostly_rejects,
 };
 use super::numbers::lower_quartile;
-use super::signs::is_unmet;
-use super::variation::{self, Part, Peak};
+use super::variation::{self, Peak};
 use super::{CallGraph, Cause, Effect, Health, Kind, Numbers, PartedCall, Phase, Service, USERS, background, network};
 use crate::words::{seconds, short};
 use faultlab_core::engine::printable::{count, thousands};
 use faultlab_core::engine::{Span, Time};
+use faultlab_experiment::Count;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -42,9 +42,7 @@ pub(super) fn of(graph: &CallGraph, cause: &Cause, rank: usize, is_doubtful: boo
         Effect::Backlog => backlog(graph, cause),
         Effect::Background => background::in_words(graph, &cause.path),
         // The numbers show no way from here to the failures, which does not prove that there is none.
-        Effect::None if is_unexplained && (rank == 0 || !is_unmet(graph, cause)) => {
-            "and it is not clear whether that is why requests failed".to_owned()
-        }
+        Effect::None if is_unexplained => "and it is not clear whether that is why requests failed".to_owned(),
         Effect::None => "but no request of users failed because of it".to_owned(),
     };
     let mut phases = phases.join(" and ");
@@ -268,16 +266,16 @@ fn peak(graph: &CallGraph, service: &Service, phase: &Phase) -> Option<String> {
         _ => return None,
     };
     let part = |slice: usize| match &service.slices[slice] {
-        _ if phase.is_intermittent && service.health[slice] != phase.health => Part::default(),
+        _ if phase.is_intermittent && service.health[slice] != phase.health => Count::default(),
         // Errors come soon after their requests, while the other requests may end much later, all at once.
         numbers if phase.health == Health::Failing => {
-            Part { some: hit(numbers), all: numbers.requests.saturating_sub(numbers.needless).max(hit(numbers)) }
+            Count { bad: hit(numbers), all: numbers.requests.saturating_sub(numbers.needless).max(hit(numbers)) }
         }
-        numbers => Part { some: hit(numbers), all: numbers.handled() },
+        numbers => Count { bad: hit(numbers), all: numbers.handled() },
     };
     let Peak { slices, within, outside } = variation::peak(&Vec::from_iter(phase.slices.clone().map(part)))?;
     let [from, to] = [slices.start, slices.end].map(|slice| seconds(graph.start_of(phase.slices.start + slice)));
-    let [within, outside] = [within, outside].map(|part| percent(part.some, part.all));
+    let [within, outside] = [within, outside].map(|part| percent(part.bad, part.all));
     Some(format!("{within} between {from} and {to}, else {outside}"))
 }
 

@@ -1,8 +1,7 @@
 //! When the troubles of a cause began and ended.
 //!
 //! The health of a service tells that badly. A slice has only one, so a crash hides a partition, and a partition hides a breaker. And
-//! most troubles show only while callers send. So times come from the counts of the run itself and from its faults, whichever run has
-//! suggested the trouble.
+//! most troubles show only while callers send. So times come from the counts of the run and from its faults.
 
 use super::causes::{GAP, LASTING, MINOR};
 use super::{CallGraph, Cause, FaultTarget, Health, Numbers, Phase};
@@ -50,7 +49,7 @@ fn is_notable(graph: &CallGraph, cause: &Cause, held: &Phase) -> bool {
 }
 
 /// Gives each trouble of a cause the times that it had in this run. Another fault may have ended it early, as a crash ends a pause.
-pub(super) fn correct(graph: &CallGraph, cause: &mut Cause) {
+fn correct(graph: &CallGraph, cause: &mut Cause) {
     for health in [Health::Down, Health::HeldBack].into_iter().chain(SILENCES).chain(DEGRADATIONS) {
         let seen = Vec::from_iter(cause.phases.extract_if(.., |phase| phase.health == health));
         cause.phases.extend(match health {

@@ -1,50 +1,37 @@
 //! Whether one number can stand for the whole time of a trouble.
 
 use super::Numbers;
+use faultlab_experiment::{Count, Test};
 use std::ops::Range;
-
-/// So many requests of so many.
-#[derive(Clone, Copy, Default)]
-pub(super) struct Part {
-    pub(super) some: u64,
-    pub(super) all: u64,
-}
-
-impl Part {
-    fn sum(parts: &[Self]) -> Self {
-        parts.iter().fold(Self::default(), |sum, it| Self { some: sum.some + it.some, all: sum.all + it.all })
-    }
-}
 
 /// A stretch of slices in which a share was far above that of the others.
 pub(super) struct Peak {
     pub(super) slices: Range<usize>,
-    pub(super) within: Part,
-    pub(super) outside: Part,
+    pub(super) within: Count,
+    pub(super) outside: Count,
 }
 
 /// The stretch that exceeds the average of these slices by the most requests, if it has twice the share of the rest and is no chance.
-pub(super) fn peak(parts: &[Part]) -> Option<Peak> {
-    let whole = Part::sum(parts);
+pub(super) fn peak(parts: &[Count]) -> Option<Peak> {
+    let whole: Count = parts.iter().sum();
     // Kadane's algorithm, in units of 1/`whole.all` requests.
     let (mut best, mut slices, mut sum, mut start) = (0, 0..0, 0, 0);
     for (slice, part) in parts.iter().enumerate() {
         if sum <= 0 {
             (sum, start) = (0, slice);
         }
-        sum += i128::from(part.some) * i128::from(whole.all) - i128::from(whole.some) * i128::from(part.all);
+        sum += i128::from(part.bad) * i128::from(whole.all) - i128::from(whole.bad) * i128::from(part.all);
         if sum > best {
             (best, slices) = (sum, start..slice + 1);
         }
     }
-    let within = Part::sum(&parts[slices.clone()]);
-    let outside = Part { some: whole.some - within.some, all: whole.all - within.all };
-    let excess = best.checked_div(whole.all.into())? as u64;
-    let is_twice =
-        u128::from(within.some) * u128::from(outside.all) >= 2 * u128::from(outside.some) * u128::from(within.all);
+    let within: Count = parts[slices.clone()].iter().sum();
+    let outside = Count { bad: whole.bad - within.bad, all: whole.all - within.all };
+    let is_twice = within.share().as_ppm() >= 2 * outside.share().as_ppm();
+    let is_clear = Test::ANY.among(parts.len() as u64).is_worse(within, outside);
     // A trouble fills only a part of its first slice and of its last.
     let has_rest = parts.len() > slices.len() + 2;
-    (is_twice && has_rest && excess > 10 + 3 * within.some.isqrt()).then_some(Peak { slices, within, outside })
+    (is_twice && has_rest && is_clear).then_some(Peak { slices, within, outside })
 }
 
 /// The fewest and the most instances that were out in those of these slices that had any.
@@ -61,7 +48,7 @@ mod tests {
     use super::*;
 
     fn peak_of(failed: &[u64]) -> Option<Range<usize>> {
-        peak(&Vec::from_iter(failed.iter().map(|&some| Part { some, all: 100 }))).map(|peak| peak.slices)
+        peak(&Vec::from_iter(failed.iter().map(|&bad| Count { bad, all: 100 }))).map(|peak| peak.slices)
     }
 
     #[test]

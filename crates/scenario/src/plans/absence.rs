@@ -17,6 +17,7 @@ use crate::running::weak::{self, WeakSetting};
 use faultlab_check::{Judged, PROGRESS, PropertyStatus, intern};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
+use faultlab_experiment::minimal;
 use std::sync::Arc;
 use toml::{Table, Value};
 
@@ -120,16 +121,15 @@ impl Search<'_> {
         let seeds = [self.report.seed, self.report.seed.wrapping_add(1)];
         let is_cure = |config: &Table| {
             let cured = self.with(config).filter(|_| *config != own);
-            cured.is_some_and(|cured| seeds.iter().all(|seed| has_happened(&replay(&cured, *seed), self.property)))
+            cured.is_some_and(|cured| seeds.iter().all(|seed| self.is_cured(&replay(&cured, *seed))))
         };
-        let mut config = choices.into_iter().find(is_cure)?;
-        for (key, value) in &own {
-            let mut fewer = config.clone();
-            if fewer.insert(key.clone(), value.clone()).as_ref() != Some(value) && is_cure(&fewer) {
-                config = fewer;
-            }
-        }
-        let cured = self.with(&config)?;
+        let choice = choices.into_iter().find(is_cure)?;
+        let with_changed = |keys: &[&String]| {
+            let kept = own.iter().filter(|(key, _)| !keys.contains(key));
+            choice.iter().chain(kept).map(|(key, value)| (key.clone(), value.clone())).collect()
+        };
+        let changed = own.keys().filter(|key| choice.get(*key) != own.get(*key)).collect();
+        let cured = self.with(&with_changed(&minimal(changed, |keys| is_cure(&with_changed(keys)))))?;
         let config = cured::config(&*cured.settings);
         let changed = own.iter().filter(|(key, value)| config.get(*key) != Some(value));
         let keys: Vec<&str> = changed.map(|(key, _)| key.as_str()).collect();
@@ -140,6 +140,14 @@ impl Search<'_> {
             false => "with that, this run never gets so far",
         };
         (!keys.is_empty()).then(|| self.blame(&cured, setting, reason, &cure))
+    }
+
+    /// Whether it happens in a replay, and nothing breaks that held in the run.
+    fn is_cured(&self, replay: &RunReport) -> bool {
+        let has_held = |property: &str| self.report.violations().all(|(name, _)| name != property);
+        let broken = replay.properties.iter().filter(|it| it.status == Status::Unmet).map(|it| &it.judged);
+        let mut broken = broken.filter(|it| matches!(it.standing, PropertyStatus::Broken(_)));
+        has_happened(replay, self.property) && !broken.any(|it| has_held(it.claim.name))
     }
 
     fn with(&self, config: &Table) -> Option<Cured> {
@@ -157,7 +165,7 @@ impl Search<'_> {
                 return None;
             }
             let report = replay(&longer, self.report.seed);
-            if has_happened(&report, self.property) {
+            if self.is_cured(&report) {
                 let [setting, cure] = [self.report.duration, length].map(|length| format!("duration = \"{length}\""));
                 return Some(self.blame(&longer, setting, "the run ends too early", &cure));
             }

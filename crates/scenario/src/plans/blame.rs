@@ -14,6 +14,7 @@ use crate::pattern::tradeoff::Needs;
 use crate::running::configured::AnyConfigured;
 use crate::running::run::RunReport;
 use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
+use faultlab_check::intern;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::End;
 use std::sync::Arc;
@@ -72,15 +73,31 @@ fn weak_settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &Ru
         }
     }
     let with_replay = |suspect: &Suspect| {
+        let mut weak = suspect.0.clone();
         let tried = can_replay.then(|| replays.best_cure(&original, suspect, &blamed)).flatten();
-        let replay = match tried {
-            Some(cured) => {
-                let shown = replays.of(&cured).sentence(&suspect.0, &cured.changes(&**settings), &violated);
-                Vec::from_iter([shown].into_iter().chain(replays.price(&original, &cured))).join(" ")
-            }
+        weak.replay = Some(match tried {
             None => "No replay has tried this cure.".into(),
-        };
-        let weak = WeakSetting { replay: Some(replay), ..suspect.0.clone() };
+            Some(tried) => {
+                let broken = replays.of(&tried).broken_anew(&violated).join(", ");
+                let changes = |cured: &Cured| cured.changes(&**settings);
+                match replays.made_safe(tried.clone(), &violated) {
+                    Some(cured) => {
+                        if !broken.is_empty() {
+                            weak.cure = intern(&changes(&cured).join(", "));
+                        }
+                        let shown = replays.of(&cured).sentence(&weak, &changes(&cured), &violated);
+                        Vec::from_iter([shown].into_iter().chain(replays.price(&original, &cured))).join(" ")
+                    }
+                    None => {
+                        weak.cure = "";
+                        format!(
+                            "No safe cure was found: a replay with {} violates {broken}.",
+                            changes(&tried).join(", ")
+                        )
+                    }
+                }
+            }
+        });
         match suspect.1 {
             Weakness::Tradeoff(tradeoff) if can_replay => bystanders::left_out(&original, weak, tradeoff),
             _ => weak,

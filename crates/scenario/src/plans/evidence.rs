@@ -2,12 +2,13 @@
 
 use super::blame::{Suspect, suspects};
 use super::cured::Cured;
-use super::trial::{Operations, Replay, Violation};
+use super::trial::{self, Replay, Violation};
 use crate::running::configured::AnyConfigured;
 use crate::running::run::RunReport;
 use crate::running::weak::{self, WeakSetting};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_experiment::{Count, Test};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -48,7 +49,7 @@ impl<'r> Replays<'r> {
     pub(super) fn new(original: &Cured, report: &'r RunReport, violations: Vec<Violation>) -> Self {
         let mut replays = Self { report, original: original.settings.clone(), known: OrderedMap::default() };
         let first =
-            Replay { violations, untested: Vec::new(), judged_until: Time::MAX, operations: Operations::of(report) };
+            Replay { violations, untested: Vec::new(), judged_until: Time::MAX, operations: trial::operations(report) };
         replays.known.insert(replays.key(original), first);
         replays
     }
@@ -145,6 +146,14 @@ impl<'r> Replays<'r> {
         Some(if is_enough { alone } else { cure_all(&alone, blamed, advised) })
     }
 
+    /// A cure may bring another weak setting to light. This cures those too, until nothing breaks but what the run had `violated`.
+    pub(super) fn made_safe(&mut self, mut cured: Cured, violated: &[&str]) -> Option<Cured> {
+        while let Some(property) = self.of(&cured).broken_anew(violated).first().copied() {
+            cured = remaining(&cured, property).iter().find_map(|suspect| advised(&cured, suspect, property))?;
+        }
+        Some(cured)
+    }
+
     /// What other settings cost while nothing goes wrong, if more operations fail with them.
     pub(super) fn price(&mut self, original: &Cured, cured: &Cured) -> Option<String> {
         if cured.changes(&*original.settings).len() == cured.outside.len() {
@@ -152,7 +161,11 @@ impl<'r> Replays<'r> {
         }
         // Operations that succeed only by a violation, such as calls that should be denied, are no loss.
         let before = Some(self.of(&original.without_faults())).filter(|it| it.violations.is_empty())?.operations;
-        self.of(&cured.without_faults()).operations.price(before)
+        let after = self.of(&cured.without_faults()).operations;
+        (before.all > 0 && Test::NOTABLE.is_worse(after, before)).then(|| {
+            let [now, then] = [after, before].map(|Count { all, bad }| (bad * 100 + all / 2) / all);
+            format!("It has a price: even without faults, {now}% of the operations fail, instead of {then}%.")
+        })
     }
 
     /// Other weak settings are judged by the faults that begin `until` a moment.

@@ -9,6 +9,7 @@ use faultlab_check::PropertyStatus;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::End;
+use faultlab_experiment::Count;
 
 /// A property, and when it was violated.
 pub(super) type Violation = (&'static str, Time);
@@ -26,29 +27,10 @@ pub(super) fn violations(report: &RunReport) -> Vec<Violation> {
     violations
 }
 
-/// The operations of a run that have ended or are stuck, and those of them that did not succeed.
-#[derive(Clone, Copy)]
-pub(super) struct Operations {
-    all: u64,
-    failed: u64,
-}
-
-impl Operations {
-    pub(super) fn of(report: &RunReport) -> Self {
-        let failed = report.stats.unsuccessful();
-        Self { all: report.stats.ok + failed, failed }
-    }
-
-    /// A sentence, if at least two in a hundred more of these fail than `before`, and chance does not explain it.
-    pub(super) fn price(self, before: Self) -> Option<String> {
-        let expected = (before.failed * self.all).checked_div(before.all)?;
-        let more = self.failed.checked_sub(expected)?;
-        let is_clear = more * 50 >= self.all && more > 3 * (self.failed + expected).isqrt();
-        is_clear.then(|| {
-            let [now, then] = [self, before].map(|it| (it.failed * 100 + it.all / 2) / it.all);
-            format!("It has a price: even without faults, {now}% of the operations fail, instead of {then}%.")
-        })
-    }
+/// The operations of a run that have ended or are stuck. Those that did not succeed are bad.
+pub(super) fn operations(report: &RunReport) -> Count {
+    let bad = report.stats.unsuccessful();
+    Count { all: report.stats.ok + bad, bad }
 }
 
 pub(super) struct Replay {
@@ -57,7 +39,7 @@ pub(super) struct Replay {
     pub(super) untested: Vec<(&'static str, &'static str)>,
     /// When it reached its limit of events.
     pub(super) judged_until: Time,
-    pub(super) operations: Operations,
+    pub(super) operations: Count,
 }
 
 impl Replay {
@@ -72,7 +54,7 @@ impl Replay {
         let undecided =
             report.properties.iter().filter(|it| it.status == Status::Unknown && report.end == End::Finished);
         untested.extend(undecided.map(|property| (property.judged.claim.name, "undecided")));
-        Self { violations: violations(report), untested, judged_until, operations: Operations::of(report) }
+        Self { violations: violations(report), untested, judged_until, operations: operations(report) }
     }
 
     /// Whether it means anything that it has kept a property. A check that may miss what a lost disk does has seen the original violation.
@@ -84,7 +66,13 @@ impl Replay {
         self.violations.iter().any(|(violated, _)| *violated == property)
     }
 
-    /// What it says about the cure of a blamed setting. `violated` has all properties that the original run has violated.
+    /// The guarantees that it violates although the original run, which has `violated` these, kept them.
+    pub(super) fn broken_anew(&self, violated: &[&str]) -> Vec<&'static str> {
+        let broken = self.violations.iter().filter(|(_, time)| *time < Time::MAX).map(|(property, _)| *property);
+        broken.filter(|property| !violated.contains(property)).collect()
+    }
+
+    /// What it says about a cure that breaks no guarantee. `violated` has all properties that the original run has violated.
     pub(super) fn sentence(&self, weak: &WeakSetting, changes: &[String], violated: &[&str]) -> String {
         let changes = changes.join(", ");
         let replay = match weak.cure.split(';').next() == Some(&changes) {
@@ -93,15 +81,15 @@ impl Replay {
         };
         let in_replay = self.violations.iter().map(|(property, _)| *property);
         let left: Vec<_> = in_replay.clone().filter(|property| weak.explains(property)).collect();
-        let new: Vec<_> = in_replay.filter(|property| !violated.contains(property)).collect();
+        let unreached: Vec<_> = in_replay.filter(|property| !violated.contains(property)).collect();
         let untested: Vec<_> =
             self.untested.iter().map(|(name, _)| *name).filter(|property| weak.explains(property)).collect();
         let shown = if !left.is_empty() {
             format!("still violates {}, so that is not enough", left.join(", "))
         } else if self.judged_until < Time::MAX {
             "has no such violation as far as it gets before its limit of events".into()
-        } else if !new.is_empty() {
-            format!("has no such violation, but violates {}", new.join(", "))
+        } else if !unreached.is_empty() {
+            format!("has no such violation, but does not get as far as {}", unreached.join(", "))
         } else if !untested.is_empty() {
             format!("has no such violation, but does not put {} to the test", untested.join(", "))
         } else {

@@ -25,7 +25,7 @@ pub struct WeakSetting {
     pub gives_up: Vec<&'static str>,
     /// How they break.
     pub reason: &'static str,
-    /// What gets them back.
+    /// What gets them back. It is empty if a replay has shown that the usual cure breaks another property.
     pub cure: &'static str,
     /// For a setting that is blamed: a sentence about what a replay of the same seed without it has shown.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -42,7 +42,8 @@ impl WeakSetting {
     pub fn sentences(&self, name: &str) -> String {
         let Self { setting, reason, cure, .. } = self;
         let replay = self.replay.as_ref().map(|replay| format!(" {replay}")).unwrap_or_default();
-        format!("{setting} gives up {name}: {reason}. Cure: {cure}.{replay}")
+        let cure = if cure.is_empty() { String::new() } else { format!(" Cure: {cure}.") };
+        format!("{setting} gives up {name}: {reason}.{cure}{replay}")
     }
 }
 

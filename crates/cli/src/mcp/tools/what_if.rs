@@ -17,7 +17,7 @@ pub(super) fn impact(call: &Call, given: arguments::Impact) -> Result<Answer> {
     options.cures = given.cures.map_or(options.cures, |cures| cures.try_into().unwrap_or(usize::MAX));
     let ranking = ops::impact(&loaded, &options, &mut call.control())?;
     let command = source::command(call.cx(), &loaded, "impact", &call.input.options(&["for", "cures"]));
-    let answer = Answer::new(&crate::impact::report::text(call.cx(), &ranking, None, false)).with("Command", &command);
+    let answer = Answer::new(&crate::impact::report::with_cures(&ranking)).with("Command", &command);
     let Some(worst) = ranking.rows.first() else { return with_run(answer, call, "As written", &loaded) };
     let mut document = ranking.worst_case(worst)?;
     document.0.insert("title".into(), crate::impact::words::failure(worst).into());

@@ -6,8 +6,8 @@ mod renames;
 mod suspects;
 mod versions;
 
+use super::decline::{Decline, decline};
 use super::experiment::Experiment;
-use super::loss::{is_clearly_more, is_more_in_another_run, is_notably_more, share};
 use super::notes::time_to_fail_probes;
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::what_if::Subject;
@@ -44,6 +44,8 @@ pub struct Comparison {
     pub renamed: Vec<(String, String)>,
     /// The changes whose effect the comparison may not show.
     pub notes: Vec<String>,
+    /// What may have become worse, where further seeds could not tell that from chance.
+    pub undecided: Vec<String>,
     /// Whether all runs of both versions came to their end.
     pub is_complete: bool,
 }
@@ -77,7 +79,7 @@ impl Comparison {
     pub fn verdict(&self) -> Verdict {
         match self.without_faults.is_some() || !self.worse.is_empty() {
             true => Verdict::Fail,
-            false if self.is_complete => Verdict::Pass,
+            false if self.is_complete && self.undecided.is_empty() => Verdict::Pass,
             false => Verdict::Unknown,
         }
     }
@@ -103,11 +105,19 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let renamed = renamed(&Subject::of(new)?, &Subject::of(old)?);
     let [after, before] = experiments(new, old, &renamed, options)?;
     let has_growth = after.subject.has_autoscaler() || before.subject.has_autoscaler();
+    let (declined, undecided) = match decline(&after, &before, &|name| old_name(name, &renamed))? {
+        Some(Decline::Confirmed(how)) => (Some(how), Vec::new()),
+        Some(Decline::Undecided(what)) => (None, vec![what]),
+        None => (None, Vec::new()),
+    };
+    let cause = after.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
+    let declined = declined.or_else(|| newly_strained(&after, &before, &renamed));
     let mut comparison = Comparison {
         notes: notes::of_files(&after, &before, &renamed),
         title: new.scenario().title().to_owned(),
         ranking: None,
-        without_faults: decline(&after, &before, &renamed),
+        without_faults: declined.map(|how| format!("{how}.{}", cause.unwrap_or_default())),
+        undecided,
         worse: Vec::new(),
         better: Vec::new(),
         mended: None,
@@ -137,7 +147,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, versions)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
     suspects.retain(|suspect| suspect.is_worse || comparison.without_faults.is_none());
-    let mut suspects = suspects::confirmed(suspects, versions, control)?;
+    let mut suspects = suspects::confirmed(suspects, versions, &mut comparison.undecided, control)?;
     suspects.order_by_key(|Suspect { difference, .. }| Reverse((difference.old.is_some(), difference.size())));
     for Suspect { mut difference, is_worse, loss, .. } in suspects {
         if is_worse && comparison.worse.len() < EXPLAINED {
@@ -202,47 +212,16 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
     Ok([after, before])
 }
 
-/// Whether more requests or messages are lost even without a fault, in words.
-fn decline(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> Option<String> {
-    let [new_share, old_share] = [new, old].map(Experiment::usual_loss);
-    let percent = |(share, _): (Share, u64)| Share::from_ppm(share.as_ppm().next_multiple_of(1_000));
-    let cause = new.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
-    let more = is_more_in_another_run(new_share, old_share).then(|| {
-        format!("{} of the requests fail or are late, and before it was {}", percent(new_share), percent(old_share))
-    });
-    let more_of_one = new.usual_losses().find_map(|(name, now)| {
-        let is_queue = new.standards.0[name].is_queue;
-        let before = old.usual_losses().find(|(own, _)| *own == old_name(name, renamed)).map(|(_, before)| before);
-        // A new endpoint may fail as often as the others did.
-        let before = before.unwrap_or(if is_queue { (Share::NEVER, now.1) } else { old_share });
-        let what = match is_queue {
-            true => format!("{name} gives up {} of its messages", percent(now)),
-            false => format!("{} of the requests to {name} fail or are late", percent(now)),
-        };
-        // Among many rare endpoints, some lose nothing by chance.
-        let usual = if is_queue { before.0 } else { before.0.max(share(2, before.1)) };
-        is_clearly_more(now, (usual, before.1)).then(|| format!("{what}, and before it was {}", percent(before)))
-    });
-    let [now, before] = [new, old].map(Experiment::usual_job_loss);
-    let of_jobs = is_notably_more(now, before, 4)
-        .then(|| format!("{} of the requests of batch jobs fail, and before it was {}", percent(now), percent(before)));
+/// In words, if the consumers of a queue hardly keep up any more.
+fn newly_strained(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> Option<String> {
     // Consumers that were nearly at their limit before may seem to reach it by chance.
     let is_slower = |queue: &str, former: &str| {
         let before = old.standards.0.get(former).map_or(Span::ZERO, |standard| standard.slow_after);
         new.standards.0.get(queue).is_some_and(|standard| standard.slow_after > before + before / 10)
     };
-    let strained = new.strained.iter().find_map(|queue| {
+    new.strained.iter().find_map(|queue| {
         let former = old_name(queue, renamed);
         let is_news = !old.strained.contains(&former) && is_slower(queue, &former);
         is_news.then(|| format!("messages nearly always wait in {queue}, because its consumers hardly keep up"))
-    });
-    Some(format!(
-        "{}.{}",
-        more.or(more_of_one)
-            .or(of_jobs)
-            .or(strained)
-            .or_else(|| new.newly_missed(old))
-            .or_else(|| new.more_failures(old))?,
-        cause.unwrap_or_default()
-    ))
+    })
 }

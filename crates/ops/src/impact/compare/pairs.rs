@@ -65,7 +65,12 @@ pub(super) fn of<'r>(
 /// Whether a version puts instances on certain machines, or has a place that is a single point of failure where none was.
 fn is_crowded(version: &Ranking, new: &[&Row], old: &[&Row]) -> bool {
     let [is_fatal, was_fatal] = [new, old].map(|rows| rows.iter().any(|row| row.is_single_point()));
-    is_fatal && !was_fatal || version.experiment.subject.services().any(|(_, it)| it.contains_key("machines"))
+    is_fatal && !was_fatal
+        || version
+            .experiment
+            .subject
+            .services()
+            .any(|(_, it)| it.contains_key("machines") || it.contains_key("machine"))
 }
 
 fn counterpart<'r>(row: &Row, old: &'r [Row], renamed: &[(String, String)]) -> Option<&'r Row> {

@@ -3,15 +3,13 @@
 use super::Difference;
 use super::pairs::Pair;
 use super::versions::Versions;
-use crate::impact::loss::is_notably_more;
+use crate::impact::decline::tried;
 use crate::impact::runner::{Runner, Trial};
 use crate::impact::{Fault, Loss, Part, Row, Target};
 use crate::{Control, Result};
 use faultlab_core::engine::{Share, Span};
+use faultlab_experiment::{Change, Count, Paired, Test};
 use std::cmp::Reverse;
-
-/// Near saturation, chance decides much of a loss. So a difference counts only if it shows again under two of three further seeds.
-const CONFIRMATIONS: u64 = 2;
 
 /// A difference under the file's own seed.
 pub(super) struct Suspect<'r> {
@@ -21,8 +19,39 @@ pub(super) struct Suspect<'r> {
     pub(super) loss: &'r Loss,
     /// What fails in the new version, and in the old.
     targets: [Vec<&'r Target>; 2],
-    /// Under how many further seeds it has shown.
-    shown: u64,
+    further_seeds: Paired,
+}
+
+impl Suspect<'_> {
+    /// What differs, in the losses of a further seed. Whether a system recovers, or takes much longer for it, is all or nothing.
+    fn counts(&self, new: &Loss, old: &Loss) -> (Count, Count) {
+        let all_if = |is_so: bool| Count { all: 100, bad: 100 * u64::from(is_so) };
+        let Difference { part, recovery, is_of_destroyed, old: before, new: (_, recovers), .. } = &self.difference;
+        if recovery.is_some() {
+            let is_slower =
+                |own: &Loss, other: &Loss| own.is_lasting() && !other.is_lasting() || lasts_much_longer(own, other);
+            return (all_if(is_slower(new, old)), all_if(is_slower(old, new)));
+        }
+        if *recovers != before.is_none_or(|(_, recovered)| recovered) && *recovers != self.is_worse {
+            return (all_if(new.is_lasting()), all_if(old.is_lasting()));
+        }
+        let count = |loss: &Loss| match part {
+            Some(queue) if *is_of_destroyed => loss.destroyed_of(queue),
+            part => loss.count_of(part.as_deref()),
+        };
+        with_samples(count(new), count(old))
+    }
+}
+
+/// A part that lost nothing has the sample of the other run.
+fn with_samples(one: Count, other: Count) -> (Count, Count) {
+    let filled = |own: Count| if own.all == 0 { Count { all: one.all + other.all, bad: 0 } } else { own };
+    (filled(one), filled(other))
+}
+
+/// What a failure costs in a version that does not have its target.
+fn nothing() -> Loss {
+    Loss { recovery: Some(Span::ZERO), ..Loss::default() }
 }
 
 pub(super) fn find<'r>(pair: &Pair<'r>, versions: Versions) -> Vec<Suspect<'r>> {
@@ -45,34 +74,34 @@ pub(super) fn find<'r>(pair: &Pair<'r>, versions: Versions) -> Vec<Suspect<'r>> 
         let (is_worse, difference) = difference(sides[0][0].0, fault, &new, old.as_ref(), versions)?;
         let cost = |loss: &Loss| match difference.recovery {
             Some(_) => (false, Share::NEVER, loss.recovery),
-            None => (loss.is_lasting(), loss.share_of(difference.part.as_deref()).0, None),
+            None => (loss.is_lasting(), loss.count_of(difference.part.as_deref()).share(), None),
         };
         let (target, loss) = *sides[0].iter().min_by_key(|(_, loss)| Reverse(cost(loss)))?;
         let difference = Difference { target: target.clone(), is_worst_place: pair.is_summary, ..difference };
         let targets = sides.map(|side| side.into_iter().map(|(target, _)| target).collect());
         // A new replica is no better primary.
         let is_comparable = pair.old.first().is_some_and(|old| old.target.index == target.index);
-        (is_worse || is_comparable).then_some(Suspect { difference, is_worse, loss, targets, shown: 0 })
+        let further_seeds = Paired::new(Test::NOTABLE, if is_worse { Change::Worse } else { Change::Better });
+        (is_worse || is_comparable).then_some(Suspect { difference, is_worse, loss, targets, further_seeds })
     };
     pair.new[0].faults().filter_map(|(fault, _)| suspect(fault)).collect()
 }
 
-/// The differences that show under other seeds too.
+/// The differences that further seeds confirm. Near saturation, chance decides much of a loss.
 pub(super) fn confirmed<'r>(
     mut suspects: Vec<Suspect<'r>>,
     versions: Versions,
+    undecided: &mut Vec<String>,
     control: &mut Control,
 ) -> Result<Vec<Suspect<'r>>> {
     let mut runner = Runner::new(control);
-    for round in 1..=CONFIRMATIONS + 1 {
-        let is_open = |suspect: &&mut Suspect| suspect.shown < CONFIRMATIONS && suspect.shown + 2 >= round;
-        let mut open: Vec<&mut Suspect> = suspects.iter_mut().filter(is_open).collect();
+    for round in 1.. {
+        let mut open = Vec::from_iter(suspects.iter_mut().filter(|suspect| suspect.further_seeds.answer().is_none()));
         if open.is_empty() {
             break;
         }
-        // TOML has no greater numbers.
-        let seed = [format!("seed={}", versions.new.healthy.seed.wrapping_add(round) & i64::MAX as u64)];
-        let reseeded = [versions.new.with(&seed)?, versions.old.with(&seed)?];
+        let seed = versions.new.healthy.seed.wrapping_add(round);
+        let reseeded = [versions.new.with_seed(seed)?, versions.old.with_seed(seed)?];
         let mut trials: Vec<Trial> = Vec::new();
         for Suspect { targets, difference, .. } in open.iter().map(|suspect| &**suspect) {
             for (version, targets) in reseeded.iter().zip(targets) {
@@ -85,19 +114,26 @@ pub(super) fn confirmed<'r>(
                 let own = losses.by_ref().take(targets.len());
                 own.reduce(|worst, loss| Ok(worst?.worst_with(loss?))).transpose()
             });
-            let Difference { target, fault, .. } = &suspect.difference;
-            let shows = match (new, old) {
+            // A version that breaks down by itself under this seed, or whose run is stopped, has lost everything.
+            let (new, old) = match (new, old) {
                 (Ok(Some(new)), Ok(old)) if new.is_complete && old.iter().all(|old| old.is_complete) => {
-                    let again = difference(target, *fault, &new, old.as_ref(), versions);
-                    again.is_some_and(|(is_worse, _)| is_worse == suspect.is_worse)
+                    suspect.counts(&new, &old.map_or_else(nothing, |old| versions.measure(&old, &new)))
                 }
-                // A version may break down by itself under this seed, or its run may be stopped. That acquits no change.
-                _ => suspect.is_worse,
+                (new, old) => [new, old]
+                    .map(|loss| loss.is_ok_and(|loss| loss.is_none_or(|loss| loss.is_complete)))
+                    .map(|has_ended| Count { all: 100, bad: 100 * u64::from(!has_ended) })
+                    .into(),
             };
-            suspect.shown += u64::from(shows);
+            suspect.further_seeds.add(new, old);
         }
     }
-    suspects.retain(|suspect| suspect.shown >= CONFIRMATIONS);
+    for Suspect { difference, is_worse, further_seeds, .. } in &suspects {
+        if *is_worse && further_seeds.answer() == Some(Change::Unknown) {
+            let happening = difference.target.happening(difference.fault);
+            undecided.push(format!("More may be lost if {happening}. {}", tried(further_seeds)));
+        }
+    }
+    suspects.retain(|suspect| matches!(suspect.further_seeds.answer(), Some(Change::Worse | Change::Better)));
     Ok(suspects)
 }
 
@@ -112,35 +148,38 @@ fn difference(
     if !new.is_complete || old.is_some_and(|old| !old.is_complete) {
         return None;
     }
-    let before = &old.map_or(Loss { recovery: Some(Span::ZERO), ..Loss::default() }, |old| versions.measure(old, new));
+    let before = &old.map_or_else(nothing, |old| versions.measure(old, new));
     let difference = |part: Option<&str>| Difference {
         target: target.clone(),
         is_worst_place: false,
         fault,
         part: part.map(str::to_owned),
-        old: old.map(|old| (if part.is_some() { before } else { old }.share_of(part).0, !old.is_lasting())),
-        new: (new.share_of(part).0, !new.is_lasting()),
+        old: old.map(|old| (if part.is_some() { before } else { old }.count_of(part).share(), !old.is_lasting())),
+        new: (new.count_of(part).share(), !new.is_lasting()),
         is_of_destroyed: false,
         recovery: None,
         cause: None,
     };
-    // One standard deviation is enough, because the other seeds must show the same. Endpoints that lose no more than all requests are
-    // many, and need more.
-    let measure = |part: &Part| if part.stands_out { 1 } else { 4 };
-    let parts = || new.parts.iter().chain(&before.parts).map(|part| (Some(&*part.name), measure(part)));
+    // A hint is enough, because further seeds must show the same. Endpoints that lose no more than all requests are many, and need more.
+    let is_more = |more: Count, less: Count, is_hint_enough: bool| {
+        let (more, less) = with_samples(more, less);
+        let change = Test::NOTABLE.compare(more, less);
+        let is_hint = change == Change::Unknown && more.bad > Count::with_share(less.share(), more.all).bad + 2;
+        change == Change::Worse || is_hint && is_hint_enough
+    };
+    let parts = || new.parts.iter().chain(&before.parts).map(|part| (Some(&*part.name), part.stands_out));
     let greatest = |more: &Loss, less: &Loss| {
-        let notable = parts()
-            .chain([(None, 1)])
-            .filter(|(part, deviations)| is_notably_more(more.share_of(*part), less.share_of(*part), *deviations));
-        let changed = notable.max_by_key(|(part, deviations)| (Reverse(*deviations), difference(*part).size()));
+        let all = parts().chain([(None, true)]);
+        let notable = all.filter(|(part, stands_out)| is_more(more.count_of(*part), less.count_of(*part), *stands_out));
+        let changed = notable.max_by_key(|(part, stands_out)| (*stands_out, difference(*part).size()));
         let changed = changed.map(|(part, _)| difference(part));
         changed.or_else(|| (more.is_lasting() && !less.is_lasting()).then(|| difference(None)))
     };
     // A message that comes late and one that never comes are both lost, so one can take the place of the other unseen.
     let destroys = |more: &Loss, less: &Loss| {
-        let is_more = |it: &&Part| is_notably_more(more.destroyed_of(&it.name), less.destroyed_of(&it.name), 1);
+        let is_more = |it: &&Part| is_more(more.destroyed_of(&it.name), less.destroyed_of(&it.name), true);
         let queue = &more.parts.iter().filter(is_more).max_by_key(|part| part.destroyed)?.name;
-        let side = |loss: &Loss| (loss.destroyed_of(queue).0, !loss.is_lasting());
+        let side = |loss: &Loss| (loss.destroyed_of(queue).share(), !loss.is_lasting());
         Some(Difference {
             old: old.map(|_| side(before)),
             new: side(new),

@@ -3,8 +3,8 @@
 use super::renames::{new_name, old_name};
 use crate::changes::{entries, get};
 use crate::impact::experiment::Experiment;
-use crate::impact::loss::share;
 use crate::impact::{Loss, Part};
+use faultlab_experiment::Count;
 use std::collections::BTreeMap;
 use toml::Value;
 
@@ -37,9 +37,8 @@ impl Versions<'_> {
         }
         // More requests to an endpoint that a failure always took down are no new weakness.
         let endpoints = new.parts.iter().filter(|part| !part.is_queue);
-        let lost: u64 =
-            endpoints.map(|it| u64::from(old.share_of(Some(&it.name)).0.as_ppm()) * it.sample / 1_000_000).sum();
-        Loss { of_all: share(lost, new.sample).min(new.of_all).max(old.of_all), ..old }
+        let bad = endpoints.map(|it| Count::with_share(old.count_of(Some(&it.name)).share(), it.sample).bad).sum();
+        Loss { of_all: Count { all: new.sample, bad }.share().min(new.of_all).max(old.of_all), ..old }
     }
 
     /// Whether clients ask the endpoints in other proportions.

@@ -60,3 +60,14 @@ pub enum Popularity {
     /// The n-th 1/n as often as the first.
     Zipf,
 }
+
+impl Popularity {
+    /// Among how many requests one asks for this key.
+    pub(crate) fn rarity(self, key: u32, keys: u32) -> u64 {
+        match self {
+            Self::Equal => keys.into(),
+            // The weights 1/n add up to about ln(keys) + 0.58.
+            Self::Zipf => ((f64::from(key) + 1.0) * (libm::log(keys.into()) + 0.58)).max(1.0) as u64,
+        }
+    }
+}

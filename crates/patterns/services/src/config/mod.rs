@@ -149,7 +149,7 @@ faultlab_scenario::settings! {
         /// no calls.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub cache: Option<Brief<Cache>>,
-        /// Whether the first answer that its `cache` keeps for a key has a random age, as after a long time in service: false.
+        /// Whether its `cache` begins as after a long time in service, with answers of random ages: false.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub aged_cache: Option<bool>,
         /// How many requests each instance accepts, as in "100/s" or { rate = "100/s", burst = 10 }.

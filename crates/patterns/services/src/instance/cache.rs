@@ -1,6 +1,6 @@
 //! Answers that an instance keeps, and requests that wait for one that another request fetches.
 
-use super::super::config::Cache as Table;
+use super::super::config::{Cache as Table, Load, Popularity};
 use super::super::events::NodeEvent;
 use super::super::message::{Attempt, Msg, Status};
 use super::super::slab::SlabKey;
@@ -9,43 +9,64 @@ use super::{Instance, Job};
 use faultlab_core::actor::Context;
 use faultlab_core::engine::Span;
 use faultlab_policy::serving::{Cache, Found};
+use std::collections::BTreeMap;
 
 /// The answers, by endpoint and key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Answers {
     cache: Cache<(u32, u32), (), SlabKey>,
     one_flight: bool,
-    /// The greatest age that the first answer for a key gets.
-    most_age: Span,
+    /// What it knew before the run. That is gone after a restart.
+    past: Option<Past>,
+}
+
+/// A long time in service. Simulating it would take far longer than the run, so each key gets its state when it is first asked for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Past {
+    ttl: Span,
+    entries: u64,
+    keys: u32,
+    popularity: Popularity,
+    /// The requests so far by endpoint, which tell its rate.
+    requests: BTreeMap<u32, u64>,
 }
 
 impl Answers {
     /// An empty cache with the settings of a scenario file.
     pub fn new(table: &Table) -> Self {
         let cache = Cache::new(table.entries as usize, table.ttl).with_jitter(table.jitter).with_stale(table.stale);
-        Self { cache, one_flight: table.one_flight, most_age: Span::ZERO }
+        Self { cache, one_flight: table.one_flight, past: None }
     }
 
-    /// The same, in which the first answer for each key has a random age of up to this time.
-    pub(crate) fn aged(self, most_age: Span) -> Self {
-        Self { most_age, ..self }
+    /// The same after a long time under this load.
+    pub(crate) fn aged(table: &Table, load: &Load) -> Self {
+        let Load { keys, popularity, .. } = *load;
+        let past = Past { ttl: table.ttl, entries: table.entries.into(), keys, popularity, requests: BTreeMap::new() };
+        Self { past: Some(past), ..Self::new(table) }
     }
 
     /// The same after a restart.
     pub(super) fn emptied(mut self) -> Self {
         self.cache.clear();
-        self
+        Self { past: None, ..self }
     }
 
-    /// Keeps an answer, and returns the requests that wait for it.
-    fn keep(&mut self, key: (u32, u32), ctx: &mut Context<Msg>) -> Vec<SlabKey> {
-        let known = self.cache.len();
-        let waiting = self.cache.fetched(ctx.steady(), key, Some(()), ctx);
-        // Expired entries stay, so only a new key makes them more. Later on, all answers from before the run would have expired.
-        if self.cache.len() > known && ctx.steady().as_nanos() < self.most_age.as_nanos() {
-            self.cache.age(&key, Span::from_nanos(ctx.choose(self.most_age.as_nanos())));
+    /// Gives a key the answer that it got before the run. An answer lives for its TTL, and then the next request for its key fetches a
+    /// new one. The run begins at a random moment of that cycle.
+    fn recall(&mut self, key: (u32, u32), ctx: &mut Context<Msg>) {
+        let Some(past) = &mut self.past else { return };
+        let requests = past.requests.entry(key.0).and_modify(|count| *count += 1).or_insert(1);
+        let rarity = past.popularity.rarity(key.1, past.keys);
+        // Answers for the keys that are not asked for yet share the room that is left.
+        let room = past.entries.saturating_sub(self.cache.len() as u64);
+        if self.cache.knows(&key) || ctx.choose(rarity) >= room {
+            return;
         }
-        waiting
+        let elapsed = Span::from_nanos(ctx.steady().as_nanos());
+        let cycle = past.ttl + (elapsed / *requests).times(rarity);
+        let age = elapsed + Span::from_nanos(ctx.choose(cycle.as_nanos().max(1)));
+        self.cache.fetched(ctx.steady(), key, Some(()), ctx);
+        self.cache.age(&key, age);
     }
 }
 
@@ -56,6 +77,7 @@ impl Instance {
         let calls = !self.plan.endpoints[job.asked.endpoint as usize].stages.is_empty();
         let Some(answers) = self.answers.as_mut().filter(|_| calls) else { return self.go_on(id, ctx) };
         let key = (job.asked.endpoint, job.asked.key);
+        answers.recall(key, ctx);
         let found = answers.cache.get(ctx.steady(), &key, id);
         let hit = matches!(found, Found::Value(()) | Found::Absent | Found::Refresh(()));
         ctx.count(if hit { CACHE_HITS } else { CACHE_MISSES }, 1);
@@ -95,7 +117,7 @@ impl Instance {
         let Some(answers) = &mut self.answers else { return };
         let key = (job.asked.endpoint, job.asked.key);
         let waiting = match status {
-            Status::Ok => answers.keep(key, ctx),
+            Status::Ok => answers.cache.fetched(ctx.steady(), key, Some(()), ctx),
             _ => answers.cache.failed(&key),
         };
         for id in waiting {

@@ -52,9 +52,9 @@ impl Topology<'_> {
         if table.drop_late {
             queue = queue.dropping_late(way_back(table));
         }
-        let answers = table.cache.as_ref().map(|cache| {
-            let most_age = if table.aged_cache == Some(true) { cache.0.ttl } else { Span::ZERO };
-            Answers::new(&cache.0).aged(most_age)
+        let answers = table.cache.as_ref().map(|cache| match table.aged_cache {
+            Some(true) => Answers::aged(&cache.0, self.load),
+            _ => Answers::new(&cache.0),
         });
         let admission = Admission::for_service(table, self.config.bug);
         let options =

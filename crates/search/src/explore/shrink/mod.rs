@@ -38,7 +38,7 @@ use faultlab_core::engine::ordered::Sorting;
 use faultlab_scenario::{AnyPattern, AnyScenario, Document, RunOptions, RunReport};
 use search::Search;
 use toml::{Table, Value};
-use trials::Trial;
+use trials::{Extent, Trial};
 
 /// How much a search may cost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -172,6 +172,7 @@ pub(crate) fn shrink_to(
         ending,
         original: &first.text,
         most_events,
+        extent: Extent::of(scenario),
         cancellation: budget.cancellation,
     };
     let mut size_before = size(&document);

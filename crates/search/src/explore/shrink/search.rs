@@ -107,7 +107,8 @@ impl<'a> Search<'a> {
         if self.stopped || work == 0 {
             return None;
         }
-        let (trial, best) = (self.trial, self.best.clone());
+        let (mut trial, best) = (self.trial, self.best.clone());
+        trial.extent = best.scenario(&trial).map_or(trial.extent, |best| trial.extent.with_nodes_of(best));
         let before = std::mem::take(&mut self.tried);
         let attempt = |place| {
             let candidate = change(place as usize, &best);

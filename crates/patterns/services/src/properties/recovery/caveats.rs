@@ -6,6 +6,7 @@ use crate::message::Msg;
 use faultlab_check::{Findings, Remark};
 use faultlab_core::engine::Time;
 use faultlab_core::sim::World;
+use faultlab_experiment::{Count, Test};
 
 impl Recovery {
     /// Marks the property as not tested or as unknown, for each reason that applies.
@@ -53,7 +54,7 @@ impl Recovery {
         let Some(end) = self.baseline_end.filter(|_| !self.has_curve) else { return };
         let length = tenth(world).min(end.since(Time::ZERO));
         let [before, after] = [end, world.until()].map(|end| self.ended.within(earlier(end, length)..end).succeeded());
-        if after * 3 < before * 2 && before - after > 4 * (before + after).isqrt() {
+        if after * 3 < before * 2 && Test::ANY.among(16).is_worse(Count::events(before), Count::events(after)) {
             let why = format!(
                 "{after} operations succeeded in the last {length} of the run, and {before} in that time before the first fault or release"
             );

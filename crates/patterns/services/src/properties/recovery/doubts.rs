@@ -6,6 +6,7 @@ use crate::calls::routes_of;
 use crate::message::Msg;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_experiment::Test;
 use std::ops::Range;
 
 /// The longest that circuit breakers stay open. Along a chain of calls they close one after the other, since each takes the calls that
@@ -81,6 +82,6 @@ impl Recovery {
         let Some(last) = periods.next_back().map(load) else { return false };
         let works = |sample: Sample| sample.all > 0 && !sample.is_below(expected);
         let good = periods.rfind(|period| works(self.ended.within(period.clone()))).map(load);
-        good.is_some_and(|good| last > good + 3 * good.isqrt())
+        good.is_some_and(|good| last as u64 > good as u64 + Test::ANY.scatter(good as u64))
     }
 }

@@ -23,7 +23,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
-use sample::{Ended, SURPRISE, Sample};
+use sample::{Ended, Sample};
 
 pub(super) const RECOVERS: Property = Property {
     name: "it-recovers",
@@ -232,11 +232,11 @@ impl Recovery {
         endpoints
     }
 
-    /// Whether no operation has begun for much longer than chance explains: all clients of a closed loop wait.
+    /// Whether no operation has begun for twenty times as long as usual: all clients of a closed loop wait.
     fn has_come_to_a_halt(&self, world: &World<Msg>) -> bool {
         let Some((latest, ..)) = self.began.last() else { return false };
         let mean_gap = latest.since(Time::ZERO) / self.began.len() as u64;
-        world.now().since(*latest) > mean_gap.max(self.longest).times(SURPRISE as u64)
+        world.now().since(*latest) > mean_gap.max(self.longest).times(20)
     }
 
     /// The verdict if the operations succeed: there may still be a pile that grows.

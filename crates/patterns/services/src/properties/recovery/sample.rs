@@ -1,11 +1,11 @@
 //! Counts of operations, and whether chance explains that one count is worse than another.
 
 use faultlab_core::engine::Time;
-use faultlab_core::engine::distribution::log2;
+use faultlab_experiment::{Change, Count, Test};
 use std::ops::Range;
 
-/// A difference is no chance if it arises less than once in 2^20 runs.
-pub(super) const SURPRISE: u128 = 20;
+/// A sweep judges thousands of seeds, and none may give a false alarm.
+const SURE: Test = Test::ANY.among(4_000);
 
 /// Some operations.
 #[derive(Clone, Copy, Debug, Default)]
@@ -38,24 +38,11 @@ impl Sample {
         10 * product(self.succeeded(), baseline.all) < 9 * product(baseline.succeeded(), self.all)
     }
 
-    /// Whether they do, and chance does not explain it. As in Fisher's exact test, the probability is that of dealing all failures
-    /// to the two samples in just this way.
+    /// Whether they do, and chance does not explain it.
     pub(super) fn is_clearly_below(self, baseline: Self) -> bool {
-        if !self.is_below(baseline) {
-            return false;
-        }
-        let all_ways = log_ways(self.all + baseline.all, self.failed + baseline.failed);
-        let these_ways = log_ways(self.all, self.failed) + log_ways(baseline.all, baseline.failed);
-        all_ways > these_ways + (SURPRISE << 32)
+        let successes = |sample: Self| Count { all: sample.all, bad: sample.succeeded() };
+        self.is_below(baseline) && SURE.compare(successes(self), successes(baseline)) == Change::Better
     }
-}
-
-/// The binary logarithm of the number of ways to choose some of all things, in units of 2^-32.
-fn log_ways(all: u64, some: u64) -> u128 {
-    let factors = 0..some.min(all - some);
-    let above: u128 = factors.clone().map(|step| log2((all - step).into())).sum();
-    let below: u128 = factors.map(|step| log2((step + 1).into())).sum();
-    above - below
 }
 
 /// The operations that have ended, in the order of their ends: when, at which endpoint, and whether each succeeded.

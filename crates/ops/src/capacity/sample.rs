@@ -1,0 +1,75 @@
+//! How long a run must be to have a sample.
+//!
+//! Twenty seconds at 5 requests a second say little about a 99th percentile. If nothing in a file depends on the length of its run, each
+//! rate gets the time for the same number of requests.
+
+use super::answer::Answer;
+use super::setting;
+use super::situation::FAULTS;
+use crate::Result;
+use crate::changes::{entries, get, parsed};
+use crate::what_if::{SERVICES, Subject};
+use faultlab_core::engine::Span;
+use faultlab_scenario::{Bound, Limit};
+
+/// The requests of a run at first, and if the seeds then disagree. With the latter, the limit of an M/M/c queue is found to a few percent.
+const REQUESTS: u64 = 2_500;
+const MORE_REQUESTS: u64 = 40_000;
+
+/// Probes and autoscalers go on while no request comes. A run is not lengthened beyond this number of their events, or beyond a day.
+const MAX_IDLE_EVENTS: u64 = 300_000;
+const DAY: Span = Span::from_secs(24 * 3_600);
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sampling {
+    /// Zero if the file's runs keep their length.
+    longest: Span,
+    requests: u64,
+    /// Whether the faults of its runs are a loss that happened long ago.
+    pub(super) is_after_loss: bool,
+}
+
+impl Sampling {
+    pub(super) fn of(file: &Subject, pattern: &str, is_after_loss: bool) -> Result<Self> {
+        let mut longest = Span::ZERO;
+        if pattern == SERVICES && is_steady(file) {
+            let idle = file.without(FAULTS).run(&file.at_rate(setting::rate(1)), None)?;
+            longest = idle.duration.times(MAX_IDLE_EVENTS / idle.stats.events.max(1)).min(DAY);
+        }
+        Ok(Self { longest, requests: REQUESTS, is_after_loss })
+    }
+
+    pub(super) fn with_requests(self, requests: u64) -> Self {
+        Self { requests, ..self }
+    }
+
+    /// A larger sample, if the seeds of an answer are more than 2 % apart and its runs can be longer.
+    pub(super) fn refined(self, file: &Subject, answer: &Answer) -> Option<Self> {
+        let (least, most) = answer.interval()?;
+        let refined = self.with_requests(MORE_REQUESTS);
+        (most - least > least / 50 && refined.duration(file, most) > self.duration(file, most)).then_some(refined)
+    }
+
+    /// The time for its requests at a rate, if the file's is shorter and may change. A longer run would dilute faults.
+    pub(super) fn duration(self, file: &Subject, millihertz: u64) -> Option<Span> {
+        let is_free = self.is_after_loss || FAULTS.iter().all(|table| !file.written.contains_key(*table));
+        let needed = Span::from_secs((self.requests * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
+        (is_free && Some(needed) > parsed(&file.complete, &["duration"])).then_some(needed)
+    }
+}
+
+/// Whether a longer run shows only more of the same. It would dilute a release or a batch job, raise a count in the objective, and let
+/// messages gather for an autoscaler that goes by their number.
+fn is_steady(file: &Subject) -> bool {
+    let is_count = |bound: &toml::Value| matches!(bound.clone().try_into(), Ok(Bound { limit: Limit::Count(1..), .. }));
+    let mut bounds = entries(get(&file.written, &["expect"])).filter(|(name, _)| !name.starts_with("backlog"));
+    let is_timed = |settings| {
+        [&["release"][..], &["breaks"], &["load", "for"], &["scale", "backlog"]]
+            .iter()
+            .any(|it| get(settings, it).is_some())
+    };
+    file.curve().is_empty()
+        && !file.written.contains_key("operation")
+        && !bounds.any(|(_, bound)| is_count(bound))
+        && !file.services().any(|(_, settings)| is_timed(settings))
+}
