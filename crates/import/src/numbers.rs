@@ -1,6 +1,6 @@
 //! Numbers and lists as a reader of the file wants them: with three digits that matter, and with their first names.
 
-use faultlab_core::engine::Span;
+use faultlab_core::engine::{Share, Span};
 
 pub(super) use faultlab_core::engine::printable::count;
 
@@ -8,6 +8,15 @@ pub(super) use faultlab_core::engine::printable::count;
 pub(super) fn rounded(number: u64) -> u64 {
     let unit = 10_u64.pow(number.checked_ilog10().unwrap_or(0).saturating_sub(2));
     number.saturating_add(unit / 2) / unit * unit
+}
+
+/// A number as settings hold it.
+pub(super) fn clamped(number: u64) -> u32 {
+    number.try_into().unwrap_or(u32::MAX)
+}
+
+pub(super) fn percent(percent: u64) -> Share {
+    Share::from_ppm(percent.min(100) as u32 * 10_000)
 }
 
 /// A length of time; nothing takes no time at all.

@@ -1,7 +1,14 @@
 //! How a service is operated, as far as the files say it. The fields are those of a service in a scenario.
 
-use super::policy::{Limit, number, pairs, quoted, table};
-use faultlab_core::engine::{Share, Span};
+use super::numbers::clamped;
+use super::policy::Limit;
+use super::write::{concise, value};
+use faultlab_architecture::brief::Brief;
+use faultlab_core::engine::Span;
+use toml::Value;
+
+pub(super) use faultlab_architecture::operations::{Probe, Ramp, Scale, Shutdown};
+pub(super) use faultlab_architecture::rollout::*;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Operation {
@@ -27,73 +34,9 @@ pub(super) struct Operation {
     pub(super) machine: Option<String>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Rollout {
-    pub(super) recreate: bool,
-    pub(super) max_surge: Amount,
-    pub(super) max_unavailable: Amount,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Amount {
-    Instances(u32),
-    Share(Share),
-}
-
-impl Default for Rollout {
-    fn default() -> Self {
-        let quarter = Amount::Share(Share::from_ppm(250_000));
-        Self { recreate: false, max_surge: quarter, max_unavailable: quarter }
-    }
-}
-
-impl Rollout {
-    fn written(self) -> String {
-        let amount = |amount| match amount {
-            Amount::Instances(count) => Some(count.to_string()),
-            Amount::Share(share) => Some(quoted(share)),
-        };
-        let bounds = [("max_surge", amount(self.max_surge)), ("max_unavailable", amount(self.max_unavailable))];
-        if self.recreate { quoted("recreate") } else { table(&pairs(bounds)) }
-    }
-}
-
-/// How a pod stops, where that differs from the defaults.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Shutdown {
-    /// How long its `preStop` hook sleeps.
-    pub(super) pre_stop: Option<Span>,
-    pub(super) grace: Option<Span>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Probe {
-    pub(super) profile: Option<&'static str>,
-    pub(super) every: Span,
-    pub(super) timeout: Span,
-    pub(super) failures: u64,
-    pub(super) successes: u64,
-    pub(super) restarts: bool,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Scale {
-    pub(super) profile: Option<&'static str>,
-    pub(super) min: u64,
-    pub(super) max: u64,
-    pub(super) target: Option<Share>,
-    pub(super) window: Option<Span>,
-    pub(super) up: Option<Ramp>,
-    pub(super) down: Option<Ramp>,
-}
-
-/// How fast an autoscaler changes the number of instances.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Ramp {
-    pub(super) instances: u64,
-    pub(super) percent: u64,
-    pub(super) per: Span,
-}
+/// Why a check of the port alone is reported.
+pub(super) const CONNECTS_ONLY: &str =
+    "it only connects, so it misses a server that hangs; the simulated check finds that";
 
 impl Operation {
     /// Takes what another file says about the same service, where this one says nothing.
@@ -111,78 +54,39 @@ impl Operation {
     }
 
     /// The settings of a service with so many instances.
-    pub(super) fn written(&self, instances: u64) -> Vec<(&'static str, String)> {
-        let weights: Vec<String> = self.weights.iter().take(instances as usize).copied().map(number).collect();
+    pub(super) fn written(&self, instances: u64) -> Vec<(&'static str, Value)> {
+        let weights = Vec::from_iter(self.weights.iter().take(instances as usize).copied().map(clamped));
+        let instances = clamped(instances);
+        // A pod is killed at the end of its grace period, even in its hook.
+        let shutdown = self.pod.map(|pod| Shutdown { pre_stop: pod.pre_stop.min(pod.grace), ..pod });
+        let probe = self.probe.map(|probe| Probe {
+            // A probe ends before the next one begins, so those of a silent instance are as far apart as the timeout.
+            every: probe.every.max(probe.timeout).max(Span::from_millis(1)),
+            failures: probe.failures.max(1),
+            successes: probe.successes.max(1),
+            ..probe
+        });
+        let scale = self.scale.map(|scale| Scale {
+            min: scale.min.filter(|min| *min < instances),
+            max: scale.max.max(instances),
+            ..scale
+        });
+        let cores = if self.has_no_limit { "cores" } else { "cpu_limit" };
         let fields = [
-            ("profile", self.profile.map(quoted)),
-            ("workers", self.workers.map(|workers| number(workers.max(1)))),
-            ("queue", self.queue.map(number)),
-            ("limit", self.limit.map(Limit::written)),
-            ("weights", (!weights.is_empty()).then(|| format!("[{}]", weights.join(", ")))),
-            ("platform", self.pod.map(|_| quoted("kubernetes"))),
-            ("known_after", self.pod.map(|_| quoted("1s"))),
-            ("shutdown", self.pod.filter(|pod| *pod != Shutdown::default()).map(Shutdown::written)),
-            (
-                if self.has_no_limit { "cores" } else { "cpu_limit" },
-                self.millicores.map(|cores| format!("\"{cores}m\"")),
-            ),
-            ("rollout", self.rollout.map(Rollout::written)),
-            ("startup", self.startup.map(quoted)),
-            ("probe", self.probe.map(Probe::written)),
-            ("scale", self.scale.map(|scale| scale.written(instances))),
+            ("profile", self.profile.map(value)),
+            ("workers", self.workers.map(|workers| value(clamped(workers).max(1)))),
+            ("queue", self.queue.map(clamped).map(value)),
+            ("limit", self.limit.map(|it| concise(it, &["rate", "burst"]))),
+            ("weights", (!weights.is_empty()).then(|| value(weights))),
+            ("platform", self.pod.map(|_| value("kubernetes"))),
+            ("known_after", self.pod.map(|_| value("1s"))),
+            ("shutdown", shutdown.filter(|it| *it != Shutdown::default()).map(|it| concise(it, &[]))),
+            (cores, self.millicores.map(|cores| value(format!("{cores}m")))),
+            ("rollout", self.rollout.map(|it| concise(Brief(it), &["max_surge", "max_unavailable"]))),
+            ("startup", self.startup.map(value)),
+            ("probe", probe.map(|it| concise(it, &["every"]))),
+            ("scale", scale.map(|it| concise(it, &["max"]))),
         ];
         fields.into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
-    }
-}
-
-impl Shutdown {
-    fn written(self) -> String {
-        // A pod is killed at the end of its grace period, even in its hook.
-        let pre_stop = self.pre_stop.map(|sleep| sleep.min(self.grace.unwrap_or(Span::from_secs(30))));
-        table(&pairs([("pre_stop", pre_stop.map(quoted)), ("grace", self.grace.map(quoted))]))
-    }
-}
-
-impl Probe {
-    /// Why a check of the port alone is reported.
-    pub(super) const CONNECTS_ONLY: &str =
-        "it only connects, so it misses a server that hangs; the simulated check finds that";
-
-    fn written(self) -> String {
-        let differs = |is_default: bool| self.profile.is_some() || !is_default;
-        table(&pairs([
-            ("profile", self.profile.map(quoted)),
-            // A probe ends before the next one begins, so those of a silent instance are as far apart as the timeout.
-            ("every", Some(quoted(self.every.max(self.timeout).max(Span::from_millis(1))))),
-            ("timeout", differs(self.timeout == Span::from_secs(1)).then(|| quoted(self.timeout))),
-            ("failures", (self.failures != 3).then(|| number(self.failures.max(1)))),
-            ("successes", differs(self.successes == 1).then(|| number(self.successes.max(1)))),
-            ("restart", self.restarts.then(|| "true".to_owned())),
-        ]))
-    }
-}
-
-impl Scale {
-    fn written(self, instances: u64) -> String {
-        table(&pairs([
-            ("profile", self.profile.map(quoted)),
-            ("min", (self.min < instances).then(|| number(self.min))),
-            ("max", Some(number(self.max.max(instances)))),
-            ("target", self.target.map(quoted)),
-            ("window", self.window.map(quoted)),
-            ("up", self.up.map(Ramp::written)),
-            ("down", self.down.map(Ramp::written)),
-        ]))
-    }
-}
-
-impl Ramp {
-    fn written(self) -> String {
-        format!(
-            "{{ instances = {}, percent = {}, per = \"{}\" }}",
-            number(self.instances),
-            number(self.percent),
-            self.per
-        )
     }
 }

@@ -1,6 +1,12 @@
 //! How a call is made, as far as the files say it. What they leave out has the default of the pattern.
 
-use faultlab_core::engine::{Rate, Share, Span};
+use crate::numbers::clamped;
+use crate::write::{concise, value};
+use faultlab_architecture::brief::Brief;
+use faultlab_core::engine::Span;
+use toml::Value;
+
+pub(super) use faultlab_architecture::calls::{Backoff, Breaker, Budget, Ejection, Limit, Pool, RetriesAtOnce};
 
 pub(super) const NO_TIMEOUT: Span = Span::MAX;
 
@@ -16,7 +22,7 @@ pub(super) struct Policy {
     pub(super) retry_elsewhere: Option<bool>,
     pub(super) backoff: Option<Backoff>,
     pub(super) budget: Option<Budget>,
-    pub(super) retries_at_once: Option<Budget>,
+    pub(super) retries_at_once: Option<RetriesAtOnce>,
     pub(super) balancer: Option<&'static str>,
     pub(super) slow_start: Option<Span>,
     pub(super) at_once: Option<u64>,
@@ -27,68 +33,6 @@ pub(super) struct Policy {
     pub(super) eject: Option<Ejection>,
     /// Whether a sidecar retries each of these attempts too, which a scenario cannot say.
     pub(super) hides_retries: bool,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Backoff {
-    pub(super) first: Span,
-    pub(super) most: Option<Span>,
-    pub(super) jitter: bool,
-}
-
-/// A bound on retries: so many in any case, and more up to a share of the calls.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Budget {
-    pub(super) least: u64,
-    pub(super) percent: u64,
-}
-
-/// The connections that a caller keeps.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Pool {
-    pub(super) size: u64,
-    pub(super) wait: Option<Span>,
-    pub(super) lifetime: Option<Span>,
-    pub(super) idle_timeout: Option<Span>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Limit {
-    pub(super) rate: Rate,
-    pub(super) burst: u64,
-    pub(super) kind: Option<&'static str>,
-}
-
-/// A breaker that counts rates.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Breaker {
-    pub(super) failure_percent: u64,
-    /// From which time on a call is slow, and at how many percent of such calls it opens.
-    pub(super) slow: Option<(Span, u64)>,
-    pub(super) window: Window,
-    pub(super) least: u64,
-    pub(super) rest: Span,
-    pub(super) probes: u64,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Window {
-    Calls(u64),
-    Time(Span),
-}
-
-/// When a caller leaves out an instance.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Ejection {
-    /// With 0, no number of failures in a row ejects.
-    pub(super) failures: Option<u64>,
-    pub(super) rest: Option<Span>,
-    pub(super) longest: Option<Span>,
-    pub(super) every: Option<Span>,
-    pub(super) most_percent: Option<u64>,
-    pub(super) panic_percent: Option<u64>,
-    pub(super) always_one: Option<bool>,
-    pub(super) by_rate: Option<bool>,
 }
 
 /// What a port speaks, where that decides which statuses its answers have.
@@ -161,9 +105,13 @@ impl Failures {
         Some(kinds)
     }
 
-    fn written(self) -> String {
-        let named = FAILURES.iter().zip(self.0).filter(|(_, is_named)| *is_named);
-        format!("[{}]", named.map(|(kind, _)| format!("\"{kind}\"")).collect::<Vec<_>>().join(", "))
+    fn written(self) -> Value {
+        FAILURES
+            .into_iter()
+            .zip(self.0)
+            .filter_map(|(kind, is_named)| is_named.then_some(kind))
+            .collect::<Vec<_>>()
+            .into()
     }
 }
 
@@ -223,7 +171,7 @@ impl Policy {
         if self.at_once.is_none_or(|most| most > connections) {
             // A proxy balances each request, and a pool only each new connection. So these are never used again.
             let lifetime = Some(Span::from_micros(1));
-            self.pool = Some(Pool { size: connections, wait: Some(NO_TIMEOUT), lifetime, ..Pool::default() });
+            self.pool = Some(Pool { size: clamped(connections).max(1), wait: NO_TIMEOUT, lifetime, ..Pool::default() });
         }
     }
 
@@ -234,7 +182,7 @@ impl Policy {
         let own = |all: u64| each.map_or(share(all), |each| each.saturating_mul(servers).min(all));
         match &mut self.pool {
             Some(pool) => {
-                pool.size = own(pool.size);
+                pool.size = clamped(own(pool.size.into()));
                 self.at_once = self.at_once.map(share);
             }
             None => self.at_once = self.at_once.map(own),
@@ -245,7 +193,7 @@ impl Policy {
         self.at_once_each = each.filter(|_| servers > 1);
         if let Some(limit) = &mut self.limit {
             limit.rate = crate::numbers::rate(share(limit.rate.as_millihertz())).parse().unwrap_or(limit.rate);
-            limit.burst = share(limit.burst);
+            limit.burst = clamped(share(limit.burst.into()));
         }
     }
 
@@ -258,145 +206,50 @@ impl Policy {
     pub(super) fn written(&self) -> Vec<String> {
         // An attempt ends with its call. One that has no timeout of its own must not get the default.
         let attempt = [self.timeout, self.total_timeout].into_iter().flatten().min();
-        let is_retried = self.retries != Some(0);
-        let if_retried = |value: Option<String>| value.filter(|_| is_retried);
+        let if_retried = |value: Option<Value>| value.filter(|_| self.retries != Some(0));
         let is_by_key = matches!(self.balancer, Some("ring-hash" | "maglev"));
-        pairs([
-            ("profile", self.profile.map(quoted)),
+        let backoff = self.backoff.filter(|waits| !waits.first.is_zero());
+        let pool = self.pool.map(|pool| Pool { wait: pool.wait.max(SHORTEST_TIMEOUT), ..pool });
+        let eject = self.eject.map(|eject| {
+            let [rest, longest, every] = [eject.rest, eject.longest, eject.every].map(above_zero);
+            Ejection { rest, longest, every, ..eject }
+        });
+        let settings = [
+            ("profile", self.profile.map(value)),
             ("timeout", attempt.map(timeout)),
             ("total_timeout", self.total_timeout.map(timeout)),
-            ("retries", self.retries.map(number)),
+            ("retries", self.retries.map(clamped).map(value)),
             ("retry_on", if_retried(self.retry_on.map(Failures::written))),
-            ("retry_elsewhere", if_retried(self.retry_elsewhere.map(|flag| flag.to_string()))),
-            ("backoff", if_retried(self.backoff.filter(|waits| !waits.first.is_zero()).map(Backoff::written))),
-            ("budget", if_retried(self.budget.map(Budget::per_second))),
-            ("retries_at_once", if_retried(self.retries_at_once.map(Budget::at_once))),
-            ("balancer", self.balancer.map(quoted)),
-            ("slow_start", above_zero(self.slow_start).filter(|_| !is_by_key)),
-            ("at_once", self.at_once.filter(|most| *most > 0).map(number)),
-            ("at_once_each", self.at_once_each.map(number)),
-            ("pool", self.pool.map(Pool::written)),
-            ("limit", self.limit.map(Limit::written)),
-            ("breaker", self.breaker.map(Breaker::written)),
-            ("eject", self.eject.map(Ejection::written)),
-        ])
+            ("retry_elsewhere", if_retried(self.retry_elsewhere.map(value))),
+            ("backoff", if_retried(backoff.map(|it| concise(Brief(it), &["first"])))),
+            ("budget", if_retried(self.budget.map(|it| concise(it, &["share", "burst"])))),
+            ("retries_at_once", if_retried(self.retries_at_once.map(|it| concise(Brief(it), &["least"])))),
+            ("balancer", self.balancer.map(value)),
+            ("slow_start", above_zero(self.slow_start).filter(|_| !is_by_key).map(value)),
+            ("at_once", self.at_once.filter(|most| *most > 0).map(clamped).map(value)),
+            ("at_once_each", self.at_once_each.map(clamped).map(value)),
+            ("pool", pool.map(|it| concise(it, &["size", "wait"]))),
+            ("limit", self.limit.map(|it| concise(it, &["rate", "burst"]))),
+            ("breaker", self.breaker.map(|it| concise(it, &["rest"]))),
+            ("eject", eject.map(value)),
+        ];
+        settings.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?))).collect()
     }
 }
 
-impl Backoff {
-    /// Envoy's, which is at most ten times as long as its base.
-    pub(super) fn of_envoy(base: Span) -> Self {
-        Self { first: base, most: Some(base.times(10)), jitter: true }
-    }
-
-    fn written(self) -> String {
-        let jitter = self.jitter.then(|| "true".to_owned());
-        brief(pairs([("first", Some(quoted(self.first))), ("most", self.most.map(quoted)), ("jitter", jitter)]))
-    }
-}
-
-impl Budget {
-    /// Linkerd saves up the retries of ten seconds.
-    fn per_second(self) -> String {
-        let least = self.least.min(1_000_000);
-        table(&pairs([
-            ("share", Some(percent(self.percent))),
-            ("least", (least > 0).then(|| format!("\"{least}/s\""))),
-            ("burst", Some(number(least.max(1) * 10))),
-        ]))
-    }
-
-    fn at_once(self) -> String {
-        brief(pairs([
-            ("least", Some(number(self.least))),
-            ("share", (self.percent > 0).then(|| percent(self.percent))),
-        ]))
-    }
-}
-
-impl Pool {
-    fn written(self) -> String {
-        brief(pairs([
-            ("size", Some(number(self.size.max(1)))),
-            ("wait", self.wait.map(timeout)),
-            ("lifetime", above_zero(self.lifetime)),
-            ("idle_timeout", above_zero(self.idle_timeout)),
-        ]))
-    }
-}
-
-impl Limit {
-    pub(super) fn written(self) -> String {
-        let burst = number(self.burst.max(1));
-        table(&pairs([("rate", Some(quoted(self.rate))), ("burst", Some(burst)), ("kind", self.kind.map(quoted))]))
-    }
-}
-
-impl Breaker {
-    fn written(self) -> String {
-        let window = match self.window {
-            Window::Calls(calls) => number(calls.max(1)),
-            Window::Time(time) => quoted(time.max(Span::from_secs(1))),
-        };
-        table(&pairs([
-            ("failure_rate", Some(percent(self.failure_percent.max(1)))),
-            ("slow_call", self.slow.map(|(time, _)| quoted(time))),
-            ("slow_rate", self.slow.map(|(_, rate)| percent(rate.max(1)))),
-            ("window", Some(window)),
-            ("least", Some(number(self.least))),
-            ("rest", Some(quoted(self.rest))),
-            ("probes", Some(number(self.probes.max(1)))),
-        ]))
-    }
-}
-
-impl Ejection {
-    fn written(self) -> String {
-        table(&pairs([
-            ("failures", self.failures.map(number)),
-            ("rest", above_zero(self.rest)),
-            ("longest", above_zero(self.longest)),
-            ("every", above_zero(self.every)),
-            ("most", self.most_percent.map(percent)),
-            ("panic", self.panic_percent.map(percent)),
-            ("always_one", self.always_one.map(|flag| flag.to_string())),
-            ("by_rate", self.by_rate.map(|flag| flag.to_string())),
-        ]))
-    }
-}
-
-pub(super) fn pairs<const N: usize>(fields: [(&str, Option<String>); N]) -> Vec<String> {
-    fields.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?))).collect()
-}
-
-/// An inline table of TOML.
-pub(super) fn table(pairs: &[String]) -> String {
-    if pairs.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", pairs.join(", ")) }
-}
-
-/// The same, or only its first value if there is no other.
-fn brief(pairs: Vec<String>) -> String {
-    let only = pairs[0].split_once(" = ").filter(|_| pairs.len() == 1);
-    only.map_or_else(|| table(&pairs), |(_, value)| value.to_owned())
-}
-
-pub(super) fn quoted(value: impl std::fmt::Display) -> String {
-    format!("\"{value}\"")
-}
-
-fn above_zero(time: Option<Span>) -> Option<String> {
-    time.filter(|time| !time.is_zero()).map(quoted)
+/// Envoy's backoff, which is at most ten times as long as its base.
+pub(super) fn backoff_of_envoy(base: Span) -> Backoff {
+    Backoff { first: base, most: base.times(10), jitter: true }
 }
 
 /// No answer comes sooner than a millisecond, and a scenario refuses a timeout that none can meet.
-fn timeout(time: Span) -> String {
-    if time == NO_TIMEOUT { quoted("none") } else { quoted(time.max(Span::from_millis(1))) }
+const SHORTEST_TIMEOUT: Span = Span::from_millis(1);
+
+fn timeout(time: Span) -> Value {
+    if time == NO_TIMEOUT { "none".into() } else { value(time.max(SHORTEST_TIMEOUT)) }
 }
 
-pub(super) fn number(number: u64) -> String {
-    number.min(u64::from(u32::MAX)).to_string()
-}
-
-pub(super) fn percent(percent: u64) -> String {
-    quoted(Share::from_ppm(percent.min(100) as u32 * 10_000))
+/// Products take 0 for a time that is not set, and a scenario refuses it.
+fn above_zero(time: Option<Span>) -> Option<Span> {
+    time.filter(|time| !time.is_zero())
 }

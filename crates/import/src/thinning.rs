@@ -36,7 +36,7 @@ pub(super) fn thin(graph: &mut Graph) {
 /// Gives the largest services fewer instances if there are too many, and says so.
 pub(super) fn bound_instances(graph: &mut Graph) {
     let places = |service: &super::graph::Service| {
-        service.instances.unwrap_or(1).max(service.operation.scale.map_or(1, |scale| scale.max))
+        service.instances.unwrap_or(1).max(service.operation.scale.map_or(1, |scale| scale.max.into()))
     };
     if graph.services.iter().map(places).fold(0, u64::saturating_add) <= MOST_INSTANCES {
         return;
@@ -45,7 +45,7 @@ pub(super) fn bound_instances(graph: &mut Graph) {
     let mut names = Vec::new();
     for service in graph.services.iter_mut().filter(|service| places(service) > most) {
         service.instances = service.instances.map(|instances| instances.min(most));
-        service.operation.scale.iter_mut().for_each(|scale| scale.max = scale.max.min(most));
+        service.operation.scale.iter_mut().for_each(|scale| scale.max = scale.max.min(most as u32));
         names.push(service.name.clone());
     }
     if !names.is_empty() {

@@ -6,12 +6,13 @@ use super::graph::{ALWAYS, Call, Failover, Graph, Service, Takes, Target, Way, W
 use super::guesses;
 use super::names::distinct;
 use super::numbers::{length, rate, rounded};
-use super::policy::table;
 use super::sizing::Sizes;
 use faultlab_core::engine::Share;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::printable::printable;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use std::fmt::Write as _;
 
 /// How long a line may be before its calls get lines of their own.
@@ -206,6 +207,29 @@ fn services(out: &mut String, graph: &Graph, sizes: &Sizes, places: &Places) {
     }
 }
 
+/// A setting as a scenario has it.
+pub(super) fn value(setting: impl Serialize) -> toml::Value {
+    toml::Value::try_from(setting).expect("TOML can express every setting")
+}
+
+/// The same without the keys that it has by default. Those that are `shown` stay, because a reader looks for them.
+pub(super) fn concise<T: Serialize + DeserializeOwned + PartialEq>(setting: T, shown: &[&str]) -> toml::Value {
+    let whole = value(&setting);
+    let Some(mut table) = whole.as_table().cloned() else { return whole };
+    let is_default = |key: &str| {
+        let mut without = whole.clone();
+        without.as_table_mut().map(|table| table.remove(key));
+        without.try_into::<T>().is_ok_and(|read| read == setting)
+    };
+    table.retain(|key, _| shown.contains(&key) || !is_default(key));
+    table.into()
+}
+
+/// An inline table of TOML.
+fn table(pairs: &[String]) -> String {
+    if pairs.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", pairs.join(", ")) }
+}
+
 /// The width of a column of names. A few long ones may stand out.
 fn widest<'n>(names: impl Iterator<Item = &'n str>) -> usize {
     names.map(str::len).max().unwrap_or(0).min(28)
@@ -234,8 +258,7 @@ impl Value {
 
 fn row(out: &mut String, name: &str, width: usize, fields: &[(&str, Value)]) {
     let line = |value: fn(&Value) -> String| {
-        let fields: Vec<String> = fields.iter().map(|(key, field)| format!("{key} = {}", value(field))).collect();
-        if fields.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", fields.join(", ")) }
+        table(&Vec::from_iter(fields.iter().map(|(key, field)| format!("{key} = {}", value(field)))))
     };
     let whole = line(Value::whole);
     let fits = width.max(name.len()) + 3 + whole.len() <= WIDTH;
@@ -255,7 +278,9 @@ fn fields(graph: &Graph, place: usize, sizes: &Sizes, places: &Places) -> Vec<(&
     if service.event_driven && service.calls().next().is_some() {
         fields.push(("blocking", Value::Plain("false".to_owned())));
     }
-    fields.extend(service.operation.written(instances).into_iter().map(|(key, value)| (key, Value::Plain(value))));
+    fields.extend(
+        service.operation.written(instances).into_iter().map(|(key, value)| (key, Value::Plain(value.to_string()))),
+    );
     let machine = service.operation.machine.as_ref().and_then(|own| graph.machines().iter().position(|it| it == own));
     fields.extend(machine.map(|index| ("machine", Value::Plain((index + 1).to_string()))));
     fields.extend(times(&service.work, sizes.computing[place]));

@@ -166,7 +166,7 @@ impl Inventory {
             let instances = places.iter().filter_map(|place| self.components[*place].instances.or(of_each));
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);
             // With an autoscaler, the files have only bounds.
-            let max = component.operation.scale.map_or(u64::MAX, |scale| scale.max);
+            let max = component.operation.scale.map_or(u64::MAX, |scale| scale.max.into());
             let seen = service.instances.filter(|_| component.may_be_scaled || component.operation.scale.is_some());
             let scaled = seen.map(|seen| seen.min(max).max(instances.unwrap_or(1)));
             service.instances = scaled.or(instances).filter(|sum| *sum > 0).or(service.instances);

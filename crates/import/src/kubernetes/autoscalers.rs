@@ -4,8 +4,10 @@ use super::annotation;
 use super::pods::{self, millicores, seconds};
 use crate::declared::Component;
 use crate::document::Node;
-use crate::numbers::duration;
+use crate::numbers::{clamped, duration};
 use crate::operation::{Ramp, Scale};
+use faultlab_architecture::brief::Brief;
+use faultlab_architecture::profile::ScaleProfile;
 use faultlab_core::engine::Share;
 use std::rc::Rc;
 
@@ -30,15 +32,16 @@ pub(super) fn horizontal(component: &mut Component, autoscaler: &Node, pod: &Nod
     if wanted >= cores {
         return autoscaler.ignore("the autoscaler never adds a pod, because the CPU limit is not above its target");
     }
-    let behavior = |direction: &str| ramp(autoscaler.at("spec.behavior")?.at(direction)?, min);
+    let behavior = |direction: &str| ramp(autoscaler.at("spec.behavior")?.at(direction)?, min).map(Brief);
+    let window = autoscaler.number_at("spec.behavior.scaleDown.stabilizationWindowSeconds");
     operation.scale = Some(Scale {
-        profile: None,
-        min,
-        max,
-        target: Some(Share::from_ppm((wanted * 1_000 / cores).max(1) as u32 * 1_000)),
-        window: autoscaler.number_at("spec.behavior.scaleDown.stabilizationWindowSeconds").map(seconds),
+        min: Some(clamped(min)),
+        max: clamped(max),
+        target: Share::from_ppm((wanted * 1_000 / cores).max(1) as u32 * 1_000),
+        window: window.map_or(Scale::default().window, seconds),
         up: behavior("scaleUp"),
         down: behavior("scaleDown"),
+        ..Scale::default()
     });
 }
 
@@ -97,14 +100,15 @@ fn ramp(rules: &Node, pods: u64) -> Option<Ramp> {
         rules.ignore_at("selectPolicy", "of the default policies, the faster one decides here");
     }
     let read = |policy: &Rc<Node>| {
-        let value = policy.number_at("value")?.min(1_000_000);
+        let value = policy.number_at("value")?.min(1_000_000) as u32;
         let none = Ramp { instances: 0, percent: 0, per: seconds(policy.number_at("periodSeconds")?.max(1)) };
         let is_percent = policy.at("type")?.one_of(&["Pods", "Percent"])? == "Percent";
         Some(if is_percent { Ramp { percent: value, ..none } } else { Ramp { instances: value, ..none } })
     };
     let policies = rules.items_at("policies").iter().filter_map(|policy| Some((policy, read(policy)?)));
-    let time_for_one =
-        |ramp: &Ramp| ramp.per / (ramp.instances + pods.saturating_mul(ramp.percent).div_ceil(100)).max(1);
+    let time_for_one = |ramp: &Ramp| {
+        ramp.per / (u64::from(ramp.instances) + pods.saturating_mul(ramp.percent.into()).div_ceil(100)).max(1)
+    };
     let ramps = policies.clone().map(|(_, ramp)| ramp);
     let mut chosen =
         if select == Some("Min") { ramps.max_by_key(time_for_one) } else { ramps.min_by_key(time_for_one) }?;
@@ -140,12 +144,12 @@ pub(super) fn knative(component: &mut Component, pod: &Node) {
     let workers = limit.unwrap_or(target.unwrap_or(0).max(100)).min(1_000_000);
     let aim = target.unwrap_or(workers).min(workers) * percent.unwrap_or(70).min(100) * 10_000 / workers;
     component.operation.workers = Some(workers);
+    let usual = Scale::of(Some(ScaleProfile::Knative));
     component.operation.scale = Some(Scale {
-        profile: Some("knative"),
-        min,
-        max: max.unwrap_or(KNATIVE_MAX),
-        target: target.or(percent).map(|_| Share::from_ppm(aim.max(1) as u32)),
-        window: written(["window"; 2]).and_then(|window| window.parsed(duration)),
-        ..Scale::default()
+        min: Some(clamped(min)),
+        max: clamped(max.unwrap_or(KNATIVE_MAX)),
+        target: Share::from_ppm(aim.max(1) as u32),
+        window: written(["window"; 2]).and_then(|window| window.parsed(duration)).unwrap_or(usual.window),
+        ..usual
     });
 }

@@ -7,10 +7,10 @@ use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, annotation, pods, services};
 use crate::declared::{Entry, Inventory, Route, is_path_of_probes};
 use crate::document::{Node, SHADOWED};
-use crate::numbers::duration;
-use crate::policy::{Backoff, Budget, Ejection, Failures, Policy};
-use faultlab_core::engine::Span;
+use crate::numbers::{clamped, duration, percent};
+use crate::policy::{Budget, Ejection, Failures, Policy, backoff_of_envoy};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
+use faultlab_core::engine::{Rate, Span};
 use std::rc::Rc;
 
 pub(super) const REPLACED: &str = "Linkerd follows the ServiceProfile in its place";
@@ -19,7 +19,13 @@ pub(super) const REPLACED: &str = "Linkerd follows the ServiceProfile in its pla
 const RETRIES: u64 = 10;
 
 /// Only their limit ends the retries of annotations. A scenario cannot take the budget out of the profile `linkerd`.
-const NO_BUDGET: Budget = Budget { least: 1_000_000, percent: 100 };
+const NO_BUDGET: u64 = 1_000_000;
+
+/// Linkerd saves up the retries of ten seconds.
+fn retry_budget(percentage: u64, per_second: u64) -> Budget {
+    let least = per_second.min(NO_BUDGET);
+    Budget { share: percent(percentage), least: Rate::per_second(least), burst: least.max(1) as u32 * 10 }
+}
 
 /// The ServiceProfiles that all callers follow.
 pub(super) fn in_force(manifests: &Manifests) -> impl Iterator<Item = &Object> {
@@ -115,7 +121,7 @@ fn of_profile(route: &Node, budget: Option<&Node>) -> Policy {
             budget.ignore_at("retryRatio", "a simulated budget allows at most one retry for each call");
         }
         let percent = (ratio.unwrap_or(0.2) * 100.0).round() as u64;
-        Budget { percent, least: budget.number_at("minRetriesPerSecond").unwrap_or(10) }
+        retry_budget(percent, budget.number_at("minRetriesPerSecond").unwrap_or(10))
     });
     Policy { retries: Some(RETRIES), budget, ..timeout }
 }
@@ -183,8 +189,8 @@ fn retries(owner: &Node, protocol: &str) -> Option<Policy> {
         retry_on: Some(Failures::named(&failures)?),
         // Linkerd takes 0 for a limit that is not set.
         retries: annotation(owner, "retry.linkerd.io/limit").and_then(|limit| limit.number()).max(Some(1)),
-        backoff: Some(Backoff::of_envoy(Span::from_millis(25))),
-        budget: Some(NO_BUDGET),
+        backoff: Some(backoff_of_envoy(Span::from_millis(25))),
+        budget: Some(retry_budget(100, NO_BUDGET)),
         ..Policy::default()
     })
 }
@@ -208,7 +214,9 @@ fn accrual(service: &Node) -> Option<Ejection> {
         mode.ignore("only failures in a row eject an instance here, and not its rate of success");
     }
     Some(Ejection {
-        failures: annotation(service, &format!("{KEY}-consecutive-max-failures")).and_then(|most| most.number()),
+        failures: annotation(service, &format!("{KEY}-consecutive-max-failures"))
+            .and_then(|most| most.number())
+            .map(clamped),
         rest: length(service, &format!("{KEY}-consecutive-min-penalty")),
         longest: length(service, &format!("{KEY}-consecutive-max-penalty")),
         ..Ejection::default()

@@ -3,7 +3,8 @@
 use super::injection;
 use crate::document::Node;
 use crate::names::file_name;
-use crate::operation::{Operation, Probe, Shutdown};
+use crate::numbers::clamped;
+use crate::operation::{CONNECTS_ONLY, Operation, Probe, Shutdown};
 use crate::words::has;
 use faultlab_core::engine::Span;
 use std::rc::Rc;
@@ -90,8 +91,8 @@ pub(super) fn operation(pod: &Node, container: &Node) -> Operation {
         startup: Some(startup(pod, container)).filter(|time| *time > DEFAULT_STARTUP),
         probe: probe(container),
         pod: Some(Shutdown {
-            pre_stop: pre_stop(container),
-            grace: pod.number_at("spec.terminationGracePeriodSeconds").filter(|grace| *grace != 30).map(seconds),
+            pre_stop: pre_stop(container).unwrap_or_default(),
+            grace: pod.number_at("spec.terminationGracePeriodSeconds").map_or(Shutdown::default().grace, seconds),
         }),
         ..Operation::default()
     }
@@ -147,7 +148,7 @@ fn probe(container: &Node) -> Option<Probe> {
     {
         probe.ignore_at("initialDelaySeconds", "if a start takes this long, correct `startup`");
     }
-    probe.ignore_at("tcpSocket", Probe::CONNECTS_ONLY);
+    probe.ignore_at("tcpSocket", CONNECTS_ONLY);
     let clients = ["curl", "wget", "grpc", "pg_isready", "-cli", "mysql", "mongo"];
     if !words(probe.items_at("exec.command")).iter().any(|word| clients.iter().any(|client| word.contains(client))) {
         probe.ignore_at("exec", "its command may miss a server that hangs; the simulated check finds that");
@@ -160,12 +161,12 @@ fn probe(container: &Node) -> Option<Probe> {
         probe.ignore_at("periodSeconds", "probes are as far apart as their longer timeout here");
     }
     Some(Probe {
-        profile: None,
         every,
         timeout,
-        failures: setting("failureThreshold", 3),
-        successes: setting("successThreshold", 1),
-        restarts: readiness.is_none(),
+        failures: clamped(setting("failureThreshold", 3)),
+        successes: clamped(setting("successThreshold", 1)),
+        restart: readiness.is_none(),
+        ..Probe::default()
     })
 }
 

@@ -331,8 +331,10 @@ fn join(service: &mut Component, mut version: Component, name: &str) {
     }
     let pods = version.instances.unwrap_or(1);
     if let Some(scale) = &mut service.operation.scale {
-        scale.min = scale.min.saturating_add(version.operation.scale.map_or(pods, |other| other.min));
-        scale.max = scale.max.saturating_add(version.operation.scale.map_or(pods, |other| other.max));
+        let fixed = crate::numbers::clamped(pods);
+        let other = version.operation.scale;
+        scale.min = scale.min.map(|min| min.saturating_add(other.and_then(|it| it.min).unwrap_or(fixed)));
+        scale.max = scale.max.saturating_add(other.map_or(fixed, |it| it.max));
     }
     let former = std::mem::replace(&mut service.name, name.to_owned());
     service.aliases.extend([former, version.name]);

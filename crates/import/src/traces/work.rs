@@ -137,7 +137,7 @@ pub(super) fn policy(habit: &Habit) -> Policy {
         let wait = quantile(&habit.waits, 50);
         // A scenario doubles its wait with each retry, unless that has a bound.
         let grows = quantile(&habit.later_waits, 50) > wait + wait / 2;
-        let most = (!grows && !habit.later_waits.is_empty()).then(|| length(wait));
+        let most = if grows || habit.later_waits.is_empty() { Backoff::default().most } else { length(wait) };
         policy.backoff = (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, jitter: false });
     }
     if have_timeout(&habit.timeouts, &habit.successes) {

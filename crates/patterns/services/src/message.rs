@@ -7,11 +7,12 @@ use super::slab::SlabKey;
 use faultlab_core::actor::{Durable, Node, Protocol, Undelivered};
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_policy::calling::hashing;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use std::fmt;
 use std::hash::Hash;
 use std::sync::Arc;
+
+pub use faultlab_architecture::calls::Failure;
 
 /// The number of an attempt, unique for its caller.
 pub type Attempt = SlabKey;
@@ -26,43 +27,25 @@ pub enum Status {
     TimedOut,
 }
 
-/// Why an attempt has failed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Failure {
-    /// The connection was refused: the instance is down, or not ready. It has not seen the request.
-    Refused,
-    /// The connection was reset: the instance crashed or stopped while it had the request.
-    Reset,
-    /// No answer came in time.
-    Timeout,
-    /// The instance turned the request down: it is full, sheds load or has reached a limit (HTTP 503 or 429).
-    Overloaded,
-    /// The application has failed, or a call that it needs (HTTP 500).
-    Error,
-}
-
-impl Failure {
-    pub const ALL: &'static [Self] = &[Self::Refused, Self::Reset, Self::Timeout, Self::Overloaded, Self::Error];
-
-    /// The kind of a reply; `None` for a success.
-    pub fn of(status: Status, spent: Spent) -> Option<Self> {
-        Some(match (status, spent == Spent::ConnectionFailed) {
-            (Status::Ok, _) => return None,
-            (Status::Refused, true) => Self::Refused,
-            (Status::Refused, false) => Self::Overloaded,
-            (Status::Failed, true) => Self::Reset,
-            (Status::Failed, false) => Self::Error,
-            (Status::TimedOut, _) => Self::Timeout,
+impl Status {
+    /// The kind of failure of a reply; `None` for a success.
+    pub fn failure(self, spent: Spent) -> Option<Failure> {
+        Some(match (self, spent == Spent::ConnectionFailed) {
+            (Self::Ok, _) => return None,
+            (Self::Refused, true) => Failure::Refused,
+            (Self::Refused, false) => Failure::Overloaded,
+            (Self::Failed, true) => Failure::Reset,
+            (Self::Failed, false) => Failure::Error,
+            (Self::TimedOut, _) => Failure::Timeout,
         })
     }
 
-    /// How a call ends with it.
-    pub fn status(self) -> Status {
-        match self {
-            Self::Refused | Self::Overloaded => Status::Refused,
-            Self::Reset | Self::Error => Status::Failed,
-            Self::Timeout => Status::TimedOut,
+    /// How a call ends with a failure.
+    pub fn of(failure: Failure) -> Self {
+        match failure {
+            Failure::Refused | Failure::Overloaded => Self::Refused,
+            Failure::Reset | Failure::Error => Self::Failed,
+            Failure::Timeout => Self::TimedOut,
         }
     }
 }
@@ -215,14 +198,14 @@ impl Msg {
     /// Why a request has failed, if this is a reply that says so.
     pub fn failure(&self) -> Option<Failure> {
         match self {
-            Self::Reply { status, spent, .. } => Failure::of(*status, *spent),
+            Self::Reply { status, spent, .. } => status.failure(*spent),
             _ => None,
         }
     }
 
     /// What a caller learns when the connection for an attempt is refused or reset.
     pub(crate) fn no_connection(attempt: Attempt, failure: Failure) -> Self {
-        Self::Reply { attempt, status: failure.status(), spent: Spent::ConnectionFailed }
+        Self::Reply { attempt, status: Status::of(failure), spent: Spent::ConnectionFailed }
     }
 }
 

@@ -172,8 +172,7 @@ impl Clients<'_> {
         }
         let timeout = timeout.filter(|time| !time.is_zero()).unwrap_or(NO_TIMEOUT);
         let policy = Policy { timeout: Some(timeout.min(self.deadline)), ..Policy::default() };
-        let pool =
-            Pool { size: 64, wait: Some(self.deadline), lifetime: Some(Span::from_secs(60)), idle_timeout: None };
+        let pool = Pool { size: 64, wait: self.deadline, lifetime: Some(Span::from_secs(60)), ..Pool::default() };
         let pooled = Policy { pool: Some(pool), ..policy };
         let address = Address::of(&source);
         Some(match source.split(' ').find_map(|word| word.strip_prefix("host=")) {
@@ -208,7 +207,7 @@ impl Clients<'_> {
             total_timeout: Some(self.deadline),
             retry_on: Failures::named(&["refused", "reset", "timeout"]),
             // go-redis waits at least 8 ms, and at most 24, 40 and 72 ms.
-            backoff: Some(Backoff { first: Span::from_millis(24), most: None, jitter: true }),
+            backoff: Some(Backoff { first: Span::from_millis(24), jitter: true, ..Backoff::default() }),
             balancer: (shards > 1).then_some("ring-hash"),
             ..Policy::default()
         };

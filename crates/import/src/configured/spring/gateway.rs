@@ -220,7 +220,7 @@ fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> Policy {
     }
     let first = filter.parsed(3, "backoff.first-backoff", duration);
     let first = first.or(args.at("backoff").is_set().then_some(Span::from_millis(5)));
-    let most = filter.parsed(4, "backoff.max-backoff", duration).or(Some(UNBOUNDED));
+    let most = filter.parsed(4, "backoff.max-backoff", duration).unwrap_or(UNBOUNDED);
     if filter.parsed(5, "backoff.factor", |factor| factor.parse::<u32>().ok()).is_some_and(|factor| factor != 2) {
         filter.setting.ignore("a simulated backoff doubles, whatever its `factor`");
     }

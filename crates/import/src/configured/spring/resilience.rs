@@ -4,9 +4,11 @@
 
 use super::setting::Setting;
 use crate::declared::Backend;
-use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy, Window};
+use crate::numbers::{clamped, percent};
+use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy};
 use crate::words::relaxed;
-use faultlab_core::engine::Span;
+use faultlab_architecture::calls::BreakerWindow as Window;
+use faultlab_core::engine::{Share, Span};
 
 const DEFAULT_WAIT: Span = Span::from_millis(500);
 
@@ -195,31 +197,33 @@ impl<'s> Instance<'s> {
         }
     }
 
-    fn percent(&self, key: &str) -> Option<u64> {
+    fn percent(&self, key: &str) -> Option<Share> {
         self.at(key)
             .parsed(|text| text.parse::<f64>().ok().filter(|it| *it > 0.0))
-            .map(|percent| percent.round() as u64)
+            .map(|number| percent(number.round().max(1.0) as u64))
     }
 
     fn breaker(&self) -> Breaker {
-        let size = self.at("sliding-window-size").positive().unwrap_or(100);
+        let size = self.at("sliding-window-size").positive().map_or(100, clamped);
         let window = self.at("sliding-window-type").parsed(|kind| match &*relaxed(kind) {
             "countbased" => Some(Window::Calls(size)),
-            "timebased" => Some(Window::Time(Span::from_secs(size))),
+            "timebased" => Some(Window::Time(Span::from_secs(size.into()))),
             _ => None,
         });
         let window = window.unwrap_or(Window::Calls(size));
-        let least = self.at("minimum-number-of-calls").positive().unwrap_or(100);
+        let least = self.at("minimum-number-of-calls").positive().map_or(100, clamped);
         let slow_call = self.at("slow-call-duration-threshold").duration();
         let slow_rate = self.percent("slow-call-rate-threshold");
-        let slow = (slow_call.unwrap_or(Span::from_secs(60)), slow_rate.unwrap_or(100));
+        let counts_slow = slow_call.is_some() || slow_rate.is_some();
         Breaker {
-            failure_percent: self.percent("failure-rate-threshold").unwrap_or(50),
-            slow: (slow_call.is_some() || slow_rate.is_some()).then_some(slow),
-            window,
-            least: if window == Window::Calls(size) { least.min(size) } else { least },
+            failure_rate: self.percent("failure-rate-threshold").or(Some(percent(50))),
+            slow_call: slow_call.or(counts_slow.then_some(Span::from_secs(60))),
+            slow_rate: slow_rate.or(counts_slow.then_some(Share::ALWAYS)),
+            window: Some(window),
+            least: Some(if window == Window::Calls(size) { least.min(size) } else { least }),
             rest: self.at("wait-duration-in-open-state").duration().unwrap_or(Span::from_secs(60)),
-            probes: self.at("permitted-number-of-calls-in-half-open-state").positive().unwrap_or(10),
+            probes: Some(self.at("permitted-number-of-calls-in-half-open-state").positive().map_or(10, clamped)),
+            ..Breaker::default()
         }
     }
 
@@ -239,7 +243,7 @@ impl<'s> Instance<'s> {
             }
         }
         let backoff = match counted {
-            [] => Backoff { first: DEFAULT_WAIT, most: Some(DEFAULT_WAIT), jitter: false },
+            [] => Backoff { first: DEFAULT_WAIT, most: DEFAULT_WAIT, jitter: false },
             configs => Self { module: self.module, configs: configs.to_vec() }.backoff(),
         };
         Policy { retries: Some(attempts.unwrap_or(3) - 1), backoff: Some(backoff), ..Policy::default() }
@@ -259,7 +263,7 @@ impl<'s> Instance<'s> {
         if randomized.is_on() {
             randomized.ignore("simulated jitter only shortens a wait");
         }
-        Backoff { first, most: Some(most), jitter: randomized.is_on() }
+        Backoff { first, most, jitter: randomized.is_on() }
     }
 
     fn limit(&self) -> Option<Limit> {
@@ -275,7 +279,7 @@ impl<'s> Instance<'s> {
         if !wait.is_zero() {
             self.at("limit-refresh-period").ignore("calls above the limit fail at once here, and wait for no permit");
         }
-        Some(Limit { rate, burst: permits, kind: None })
+        Some(Limit { rate, burst: clamped(permits), ..Limit::default() })
     }
 }
 

@@ -3,6 +3,7 @@
 use super::setting::{Setting, duration};
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
+use crate::numbers::clamped;
 use crate::policy::{NO_TIMEOUT, Policy, Pool};
 use crate::words::{has, relaxed};
 use faultlab_core::engine::Span;
@@ -25,7 +26,7 @@ pub(super) fn all(root: &Setting) -> Vec<Backend> {
     stores.extend(redis(root));
     stores.extend(store(&root.at("minio"), &["endpoint", "url"], "minio", Policy::default()));
 
-    let pool = Pool { size: 100, wait: Some(Span::from_secs(120)), ..Pool::default() };
+    let pool = Pool { size: 100, wait: Span::from_secs(120), ..Pool::default() };
     let driver = Policy { timeout: Some(NO_TIMEOUT), pool: Some(pool), ..Policy::default() };
     stores.extend(store(&spring.any(&["data.mongodb", "mongodb"]), &["uri", "host"], "mongodb", driver));
     stores.extend(store(&spring.at("elasticsearch"), &["uris", "rest.uris"], "elasticsearch", Policy::default()));
@@ -154,18 +155,19 @@ fn hikari(hikari: &Setting) -> Pool {
         time => time.filter(|time| *time >= Span::from_secs(shortest)).or(Some(Span::from_secs(default))),
     };
     Pool {
-        size,
-        wait: hikari.at("connection-timeout").timeout().or(Some(Span::from_secs(30))),
+        size: clamped(size),
+        wait: hikari.at("connection-timeout").timeout().unwrap_or(Span::from_secs(30)),
         lifetime: age("max-lifetime", 30, 1_800),
         idle_timeout: (kept == 0).then(|| age("idle-timeout", 10, 600)).flatten(),
+        ..Pool::default()
     }
 }
 
 /// The starter for R2DBC brings a pool, in which a call waits without end by default.
 fn r2dbc(pool: &Setting) -> Option<Pool> {
     (pool.at("enabled").flag() != Some(false)).then(|| Pool {
-        size: pool.at("max-size").positive().unwrap_or(10),
-        wait: pool.at("max-acquire-time").timeout().or(Some(NO_TIMEOUT)),
+        size: pool.at("max-size").positive().map_or(10, clamped),
+        wait: pool.at("max-acquire-time").timeout().unwrap_or(NO_TIMEOUT),
         ..Pool::default()
     })
 }

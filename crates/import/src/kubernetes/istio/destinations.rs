@@ -8,7 +8,8 @@ use crate::document::Node;
 use crate::kubernetes::injection::ISTIO;
 use crate::kubernetes::services::{has_own_protocol, main_port};
 use crate::kubernetes::{Manifests, Object};
-use crate::policy::{Budget, Ejection, Policy, Protocol};
+use crate::numbers::{clamped, percent};
+use crate::policy::{Ejection, Policy, Protocol, RetriesAtOnce};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -150,12 +151,14 @@ fn layers<'n>(policies: [Option<&'n Node>; 2], port: Option<&Node>) -> Vec<&'n N
 
 fn policy(layers: &[&Node], port: Option<&Node>) -> Policy {
     let section = |name: &str| layers.iter().find_map(|layer| layer.at(name));
-    let budget = section("retryBudget").map(|budget| Budget {
-        least: positive(budget, "minRetryConcurrency").unwrap_or(3),
-        percent: budget
-            .at("percent")
-            .and_then(|it| it.parsed(|text| text.parse().ok()))
-            .map_or(20, |it: f64| it.round() as u64),
+    let budget = section("retryBudget").map(|budget| RetriesAtOnce {
+        least: positive(budget, "minRetryConcurrency").map_or(3, clamped),
+        share: percent(
+            budget
+                .at("percent")
+                .and_then(|it| it.parsed(|text| text.parse().ok()))
+                .map_or(20, |it: f64| it.round() as u64),
+        ),
     });
     let policy =
         Policy { retries_at_once: budget, eject: section("outlierDetection").and_then(ejection), ..Policy::default() };
@@ -224,7 +227,8 @@ fn limits(pool: &Node, port: Option<&Node>) -> Policy {
     }
     let mut policy = Policy {
         at_once: positive(pool, "http.http2MaxRequests"),
-        retries_at_once: positive(pool, "http.maxRetries").map(|least| Budget { least, percent: 0 }),
+        retries_at_once: positive(pool, "http.maxRetries")
+            .map(|least| RetriesAtOnce { least: clamped(least), share: percent(0) }),
         ..Policy::default()
     };
     let is_http2 = pool.text_at("http.h2UpgradePolicy") == Some("UPGRADE")
@@ -258,11 +262,11 @@ fn ejection(outliers: &Node) -> Option<Ejection> {
         outliers.ignore_at("consecutiveGatewayErrors", "here errors of the application count towards it too");
     }
     Some(Ejection {
-        failures: Some(of_gateway.or(of_any)?),
+        failures: Some(clamped(of_gateway.or(of_any)?)),
         rest: outliers.length_at("baseEjectionTime"),
         every: outliers.length_at("interval"),
-        most_percent: positive(outliers, "maxEjectionPercent"),
-        panic_percent: positive(outliers, "minHealthPercent"),
+        most: positive(outliers, "maxEjectionPercent").map(percent),
+        panic: positive(outliers, "minHealthPercent").map(percent),
         ..Ejection::default()
     })
 }

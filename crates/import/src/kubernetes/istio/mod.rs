@@ -9,7 +9,7 @@ use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, services};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::{Node, SHADOWED};
-use crate::policy::{Backoff, Failures, Policy, Protocol};
+use crate::policy::{Failures, Policy, Protocol, backoff_of_envoy};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use std::rc::Rc;
 
@@ -201,7 +201,7 @@ fn policy(rule: &Node, protocol: Option<Protocol>) -> Policy {
         retries: if retry_on == Some(None) { Some(0) } else { attempts },
         retry_on: retry_on.flatten(),
         retry_elsewhere: retries.flag_at("retryIgnorePreviousHosts"),
-        backoff: retries.length_at("backoff").map(Backoff::of_envoy),
+        backoff: retries.length_at("backoff").map(backoff_of_envoy),
         ..policy
     }
 }

@@ -303,7 +303,7 @@ impl<T: Copy> Calls<T> {
             true => self.attempts.key_at(attempt.place).unwrap_or(attempt),
             false => attempt,
         };
-        self.end(attempt, Failure::of(status, spent), ctx);
+        self.end(attempt, status.failure(spent), ctx);
     }
 
     /// An attempt has ended: its call ends with it, goes on with another, or waits for one that is under way.
@@ -316,7 +316,7 @@ impl<T: Copy> Calls<T> {
         let is_needless = cancelled == Some(Cancelled::Needless);
         let now = ctx.steady();
         let route = &mut self.routes[at as usize];
-        let status = failure.map_or(Status::Ok, Failure::status);
+        let status = failure.map_or(Status::Ok, Status::of);
         let forgotten = status == Status::TimedOut && route.plan.has(Bug::TimeoutStaysOpen);
         if is_needless {
             self.needless.push(attempt);
@@ -370,7 +370,7 @@ impl<T: Copy> Calls<T> {
         }
         // A hedge that is still under way may yet succeed.
         if call.open == 0 {
-            self.finish(id, failure.status(), ctx);
+            self.finish(id, Status::of(failure), ctx);
         }
     }
 

@@ -2,20 +2,13 @@
 //!
 //! Most files say little: a service is a name and what it calls. [`topology`](super::topology) makes the cluster from it.
 
-pub(super) mod brief;
-pub mod calls;
 mod curve;
 mod load;
-pub mod operations;
 mod platform;
-mod policies;
 pub(super) mod problems;
 mod processor;
 pub(super) mod products;
-mod profile;
 mod queues;
-mod rollout;
-mod timeout;
 pub mod tracing;
 mod vary;
 
@@ -24,6 +17,8 @@ use super::healing::settings::{Breaks, Directory, Healing};
 use super::mesh::settings::Mesh;
 use brief::{Brief, brief_settings};
 use calls::{Call, CallSettings, Limit, Stage};
+pub(super) use faultlab_architecture::brief;
+use faultlab_architecture::timeout;
 use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_scenario::Latency;
 use operations::{Probe, Release, Scale};
@@ -33,12 +28,14 @@ use std::collections::BTreeMap;
 use tracing::{OnCall, Tracing};
 
 pub use curve::Curve;
+pub use faultlab_architecture::profile::{CallProfile, ProbeProfile, ScaleProfile, ServiceProfile};
+pub use faultlab_architecture::rollout::{Amount, Rollout};
+pub use faultlab_architecture::{calls, operations};
 pub use load::{Load, Popularity};
-pub use platform::{Database, Guessed, Memory, OwnLoad, Platform, Shutdown};
+pub use operations::Shutdown;
+pub use platform::{Database, Guessed, Memory, OwnLoad, Platform};
 pub use processor::{Cores, Warmup};
-pub use profile::{CallProfile, ProbeProfile, ScaleProfile, ServiceProfile};
 pub use queues::MessageQueue;
-pub use rollout::{Amount, Rollout};
 
 /// Settings of a graph of services.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
@@ -239,6 +236,19 @@ impl Default for Service {
 }
 
 impl Service {
+    /// The defaults of a product; without one, ours.
+    fn of(profile: Option<ServiceProfile>) -> Self {
+        let ours = Self { profile, ..Self::ours() };
+        match profile {
+            None => ours,
+            Some(ServiceProfile::GoZero) => {
+                Self { queue: 10_000, blocking: false, shed: Some(Shedding::GoZero), ..ours }
+            }
+            Some(ServiceProfile::GrpcGo) => Self { queue: u32::MAX, blocking: false, ..ours },
+            Some(ServiceProfile::Tomcat) => Self { workers: 200, queue: 8_192 - 200 + 100, cancellable: false, ..ours },
+        }
+    }
+
     /// The defaults where no product is named.
     fn ours() -> Self {
         Self {

@@ -1,8 +1,8 @@
-//! Where and how the instances of a service run: their platform, their memory, how they stop, and what they do unasked.
+//! Where and how the instances of a service run: their platform, their memory, and what they do unasked.
 
 use super::brief::brief_settings;
 use super::operations::Probe;
-use super::{Amount, ProbeProfile, Rollout, Service};
+use super::{Amount, ProbeProfile, Rollout, Service, Shutdown};
 use faultlab_core::engine::{Bytes, Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,16 +31,6 @@ pub enum Guessed {
     Timeout,
     /// Whether callers ask again.
     Retries,
-}
-
-brief_settings! {
-    /// How an instance stops when a release or an autoscaler removes it.
-    pub struct Shutdown, as in "\"5s\" or { pre_stop = \"5s\", grace = \"30s\" }" {
-        /// How long it still serves, while its callers learn that it stops: the sleep of a `preStop` hook.
-        pre_stop: Span = Span::ZERO;
-        /// After which time it is killed, `pre_stop` included. Until then it refuses new requests and finishes those that it has.
-        grace: Span = Span::from_secs(30);
-    }
 }
 
 brief_settings! {

@@ -57,7 +57,7 @@ impl Instance {
     fn reject(&mut self, mut job: Job, failure: Failure, ctx: &mut Context<Msg>) {
         job.connected = failure != Failure::Refused;
         self.calls.deeds.push(NodeEvent::Rejected { from: job.from });
-        self.reply(&job, failure.status(), ctx);
+        self.reply(&job, Status::of(failure), ctx);
     }
 
     /// Gives a request to a worker, or lets it wait for one.

@@ -4,9 +4,10 @@ use super::super::Replicas;
 use super::super::upstream::{MAX_SERVERS, Server, Upstream};
 use super::config_of;
 use crate::document::Node;
-use crate::operation::Probe;
-use crate::policy::{Budget, Ejection, Policy};
-use faultlab_core::engine::Span;
+use crate::numbers::{self, clamped};
+use crate::operation::{CONNECTS_ONLY, Probe};
+use crate::policy::{Ejection, Policy, RetriesAtOnce};
+use faultlab_core::engine::{Share, Span};
 
 /// The default of `max_connections`, `max_pending_requests` and `max_requests`.
 const THRESHOLD: u64 = 1_024;
@@ -118,17 +119,19 @@ fn limits(cluster: &Node, is_tcp: bool) -> Option<Policy> {
     policy.retries_at_once = match limits.at("~retry_budget") {
         Some(budget) => {
             limits.ignore_at("~max_retries", "`retry_budget` replaces it");
-            let least = budget.number_at("~min_retry_concurrency").unwrap_or(3);
-            Some(Budget { least, percent: percent(budget, "~budget_percent").unwrap_or(20) })
+            let least = budget.number_at("~min_retry_concurrency").map_or(3, clamped);
+            Some(RetriesAtOnce { least, share: percent(budget, "~budget_percent").unwrap_or(numbers::percent(20)) })
         }
-        None => limits.number_at("~max_retries").map(|least| Budget { least, percent: 0 }),
+        None => {
+            limits.number_at("~max_retries").map(|least| RetriesAtOnce { least: clamped(least), share: Share::NEVER })
+        }
     };
     Some(policy)
 }
 
 /// A `Percent`, which is 0 if it is empty.
-fn percent(node: &Node, path: &str) -> Option<u64> {
-    node.at(path)?.at("value").map_or(Some(0), Node::number)
+fn percent(node: &Node, path: &str) -> Option<Share> {
+    node.at(path)?.at("value").map_or(Some(0), Node::number).map(numbers::percent)
 }
 
 fn ejection(cluster: &Node) -> Option<Ejection> {
@@ -161,31 +164,31 @@ fn ejection(cluster: &Node) -> Option<Ejection> {
     let failures = [in_a_row("consecutive_5xx", 100), gateway, local.flatten()].into_iter().flatten().min();
     let rest = outliers.length_at("~base_ejection_time");
     Some(Ejection {
-        failures: failures.or(Some(0)),
+        failures: Some(failures.map_or(0, clamped)),
         rest,
         longest: outliers.length_at("~max_ejection_time").or(rest.filter(|rest| *rest > Span::from_secs(300))),
         every: outliers.length_at("interval"),
-        most_percent: outliers.number_at("~max_ejection_percent"),
-        panic_percent: percent(cluster, "~common_lb_config.healthy_panic_threshold"),
+        most: outliers.number_at("~max_ejection_percent").map(numbers::percent),
+        panic: percent(cluster, "~common_lb_config.healthy_panic_threshold"),
         always_one: outliers.flag_at("~always_eject_one_host"),
         by_rate: (!is_enforced("success_rate", 100)).then_some(false),
+        probation: None,
     })
 }
 
 fn probe(check: &Node) -> Option<Probe> {
     let over_tcp = check.at("~tcp_health_check").filter(|tcp| tcp.at("receive").is_none());
-    over_tcp.inspect(|tcp| tcp.ignore(Probe::CONNECTS_ONLY));
+    over_tcp.inspect(|tcp| tcp.ignore(CONNECTS_ONLY));
     let every = check.length_at("interval")?;
     let timeout = check.length_at("timeout")?;
     if timeout > every {
         check.ignore_at("timeout", "a simulated check ends before the next one begins");
     }
     Some(Probe {
-        profile: None,
         every,
         timeout: timeout.min(every),
-        failures: check.number_at("~unhealthy_threshold").unwrap_or(1),
-        successes: check.number_at("~healthy_threshold").unwrap_or(1),
-        restarts: false,
+        failures: check.number_at("~unhealthy_threshold").map_or(1, clamped),
+        successes: check.number_at("~healthy_threshold").map_or(1, clamped),
+        ..Probe::default()
     })
 }

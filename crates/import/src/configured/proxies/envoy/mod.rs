@@ -8,6 +8,7 @@ use super::{EXTRA_CALL, MAX_ITEMS, ROUTE, Replicas, Source, component};
 use crate::Refusal;
 use crate::declared::{Backend, Component};
 use crate::document::{Harmless, Ledger, Node};
+use crate::numbers::clamped;
 use crate::policy::{Failures, Limit, NO_TIMEOUT, Policy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -190,5 +191,6 @@ fn local_limit(config: &Node) -> Option<Limit> {
     let tokens = bucket.number_at("~tokens_per_fill").unwrap_or(1);
     let hourly =
         (u128::from(tokens) * 3_600_000_000_000).checked_div(bucket.length_at("~fill_interval")?.as_nanos().into())?;
-    Some(Limit { rate: format!("{hourly}/h").parse().ok()?, burst: bucket.number_at("~max_tokens")?, kind: None })
+    let burst = clamped(bucket.number_at("~max_tokens")?).max(1);
+    Some(Limit { rate: format!("{hourly}/h").parse().ok()?, burst, ..Limit::default() })
 }

@@ -2,7 +2,7 @@
 
 use super::{ROUTE, fraction};
 use crate::document::{Node, SHADOWED};
-use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
+use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, backoff_of_envoy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -126,13 +126,15 @@ fn retries(retry: &Node) -> Option<Policy> {
     let avoids_hosts =
         |predicate: &&Rc<Node>| predicate.text_at("name").is_some_and(|name| name.ends_with("previous_hosts"));
     let elsewhere = retry.items_at("~retry_host_predicate").iter().find(avoids_hosts);
-    let backoff = retry.length_at("~retry_back_off.base_interval").map(Backoff::of_envoy);
+    let backoff = retry.length_at("~retry_back_off.base_interval").map(backoff_of_envoy);
     Some(Policy {
         retries: retry.number_at("~num_retries").or(Some(1)),
         retry_on: Some(retry_on),
         retry_elsewhere: elsewhere.map(|_| true),
-        backoff: backoff
-            .map(|waits| Backoff { most: retry.length_at("~retry_back_off.max_interval").or(waits.most), ..waits }),
+        backoff: backoff.map(|waits| Backoff {
+            most: retry.length_at("~retry_back_off.max_interval").unwrap_or(waits.most),
+            ..waits
+        }),
         ..Policy::default()
     })
 }

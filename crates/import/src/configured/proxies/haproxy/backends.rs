@@ -4,8 +4,10 @@ use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, is_simulated, 
 use super::super::{Replicas, all};
 use super::{Section, Settings};
 use crate::document::Node;
-use crate::operation::Probe;
+use crate::numbers::clamped;
+use crate::operation::{CONNECTS_ONLY, Probe};
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, Pool};
+use faultlab_architecture::profile::ProbeProfile;
 use faultlab_core::engine::Span;
 
 pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstream {
@@ -129,7 +131,7 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
     server.text("check").filter(|check| *check == "on")?;
     let asks = ["option-httpchk", "tcp-check", "option-mysql-check", "option-pgsql-check", "option-redis-check"];
     if asks.iter().all(|key| settings.get(key).is_none()) {
-        server.get("check")?.ignore(Probe::CONNECTS_ONLY);
+        server.get("check")?.ignore(CONNECTS_ONLY);
     }
     let every = server.time("inter").unwrap_or(Span::from_secs(2));
     let timeout = settings.time("timeout-check").unwrap_or(every);
@@ -137,12 +139,11 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
         settings.get("timeout-check")?.ignore("a simulated check ends before the next one begins");
     }
     Some(Probe {
-        profile: Some("haproxy"),
         every,
         timeout: timeout.min(every),
-        failures: server.number("fall").unwrap_or(3),
-        successes: server.number("rise").unwrap_or(2),
-        restarts: false,
+        failures: server.number("fall").map_or(3, clamped),
+        successes: server.number("rise").map_or(2, clamped),
+        ..Probe::of(Some(ProbeProfile::Haproxy))
     })
 }
 
@@ -156,7 +157,7 @@ fn limits(settings: &Settings, servers: &[&Settings]) -> Option<Policy> {
     let mut policy = Policy { at_once_each: limit_of_each(&limits), ..Policy::default() };
     policy.limit_connections(limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add)?, None);
     let wait = settings.time("timeout-queue").or_else(|| settings.time("timeout-connect"));
-    Some(Policy { pool: policy.pool.map(|pool| Pool { wait: wait.or(pool.wait), ..pool }), ..policy })
+    Some(Policy { pool: policy.pool.map(|pool| Pool { wait: wait.unwrap_or(pool.wait), ..pool }), ..policy })
 }
 
 fn retries(settings: &Settings, servers: usize) -> Policy {
@@ -184,7 +185,7 @@ fn retries(settings: &Settings, servers: usize) -> Policy {
         retries: settings.number("retries").or(Some(3)),
         retry_on: Some(retry_on),
         retry_elsewhere: is_redispatched.then_some(true),
-        backoff: pauses.then_some(Backoff { first: pause, most: Some(pause), jitter: false }),
+        backoff: pauses.then_some(Backoff { first: pause, most: pause, jitter: false }),
         ..Policy::default()
     }
 }

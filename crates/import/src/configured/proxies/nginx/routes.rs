@@ -7,7 +7,9 @@ use super::{precedence, upstreams};
 use crate::declared::{Backend, Component};
 use crate::document::Node;
 use crate::names::file_name;
+use crate::numbers::clamped;
 use crate::policy::{Failures, Limit, Policy};
+use faultlab_architecture::calls::LimitKind;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
@@ -260,11 +262,11 @@ impl<'n> Reader<'n> {
                 zone.ignore("nginx has this rate for each virtual host, and here they may share it");
             }
             request.dismiss_at("zone");
-            let burst = request.number_at("burst").unwrap_or(0);
+            let burst = request.number_at("burst").map_or(0, clamped);
             // A burst comes on top of the one request that is always let through.
             Some(match request.flag_at("nodelay").is_none() && burst > 0 {
-                true => (zone, Limit { rate, burst, kind: Some("leaky-bucket") }),
-                false => (zone, Limit { rate, burst: burst.saturating_add(1), kind: None }),
+                true => (zone, Limit { rate, burst, kind: LimitKind::LeakyBucket }),
+                false => (zone, Limit { rate, burst: burst.saturating_add(1), kind: LimitKind::TokenBucket }),
             })
         }));
         limits.order_by_key(|(_, limit)| limit.rate);

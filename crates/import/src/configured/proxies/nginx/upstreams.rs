@@ -4,6 +4,7 @@ use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, is_simulated, 
 use super::super::{Replicas, all};
 use super::syntax::time;
 use crate::document::Node;
+use crate::numbers::{clamped, percent};
 use crate::policy::{Ejection, Policy};
 use faultlab_core::engine::Span;
 
@@ -91,11 +92,11 @@ fn ejection(servers: &[Server]) -> Option<Ejection> {
     // nginx fails all requests once every server is out, but it counts no error of the application. A scenario counts those too, so a
     // few of them would make up an outage unless it asked all servers again.
     (failures > 0 && !rest.is_zero()).then_some(Ejection {
-        failures: Some(failures),
+        failures: Some(clamped(failures)),
         rest: Some(rest),
         longest: Some(rest),
-        most_percent: Some(100),
-        panic_percent: Some(1),
+        most: Some(percent(100)),
+        panic: Some(percent(1)),
         ..Ejection::default()
     })
 }

@@ -1,10 +1,8 @@
-//! What products do unless they are told otherwise. `products` names the source of each value.
+//! What products do unless they are told otherwise. `config/products` of the pattern `services` names the source of each value.
 
 use super::brief::Brief;
-use super::calls::{Backoff, Balancing, Budget, CallSettings, Ejection, RetriesAtOnce, Throttling};
+use super::calls::{Backoff, Balancing, Budget, CallSettings, Ejection, Failure, RetriesAtOnce, Throttling};
 use super::operations::{Probe, Scale};
-use super::{Service, Shedding};
-use crate::message::Failure;
 use faultlab_core::engine::{Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -120,21 +118,6 @@ pub enum ServiceProfile {
     Tomcat,
 }
 
-impl Service {
-    /// The defaults of a product; without one, ours.
-    pub(super) fn of(profile: Option<ServiceProfile>) -> Self {
-        let ours = Self { profile, ..Self::ours() };
-        match profile {
-            None => ours,
-            Some(ServiceProfile::GoZero) => {
-                Self { queue: 10_000, blocking: false, shed: Some(Shedding::GoZero), ..ours }
-            }
-            Some(ServiceProfile::GrpcGo) => Self { queue: u32::MAX, blocking: false, ..ours },
-            Some(ServiceProfile::Tomcat) => Self { workers: 200, queue: 8_192 - 200 + 100, cancellable: false, ..ours },
-        }
-    }
-}
-
 /// A product that probes instances.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -149,7 +132,7 @@ pub enum ProbeProfile {
 
 impl Probe {
     /// The defaults of a product; without one, those of Kubernetes.
-    pub(super) fn of(profile: Option<ProbeProfile>) -> Self {
+    pub fn of(profile: Option<ProbeProfile>) -> Self {
         let (every, timeout, failures, successes) = match profile {
             None | Some(ProbeProfile::Kubernetes) => (10, 1, 3, 1),
             Some(ProbeProfile::Haproxy) => (2, 2, 3, 2),
@@ -173,7 +156,7 @@ pub enum ScaleProfile {
 
 impl Scale {
     /// The defaults of a product; without one, those of Kubernetes.
-    pub(super) fn of(profile: Option<ScaleProfile>) -> Self {
+    pub fn of(profile: Option<ScaleProfile>) -> Self {
         let (target, every, window) = match profile {
             None | Some(ScaleProfile::Kubernetes) => (800_000, 15, 300),
             Some(ScaleProfile::Knative) => (700_000, 2, 60),

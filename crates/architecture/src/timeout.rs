@@ -10,7 +10,7 @@ use std::fmt;
 const NONE: &str = "none";
 
 /// Such a time as a file has it.
-pub(super) struct Written(Span);
+pub struct Written(Span);
 
 impl Serialize for Written {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -59,23 +59,23 @@ impl JsonSchema for Written {
     }
 }
 
-pub(super) fn serialize<S: Serializer>(time: &Span, serializer: S) -> Result<S::Ok, S::Error> {
+pub fn serialize<S: Serializer>(time: &Span, serializer: S) -> Result<S::Ok, S::Error> {
     Written(*time).serialize(serializer)
 }
 
-pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Span, D::Error> {
+pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Span, D::Error> {
     Written::deserialize(deserializer).map(|written| written.0)
 }
 
 /// The same for a setting that may be left out.
-pub(super) mod optional {
+pub mod optional {
     use super::{Deserialize, Deserializer, Serialize, Serializer, Span, Written};
 
-    pub(in super::super) fn serialize<S: Serializer>(time: &Option<Span>, serializer: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(time: &Option<Span>, serializer: S) -> Result<S::Ok, S::Error> {
         time.map(Written).serialize(serializer)
     }
 
-    pub(in super::super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Span>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Span>, D::Error> {
         Ok(Option::<Written>::deserialize(from)?.map(|written| written.0))
     }
 }

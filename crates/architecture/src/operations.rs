@@ -135,6 +135,16 @@ impl Default for Scale {
 short_form! { Scale, max: u32, as in "20 or { max = 20, target = \"80%\" }" }
 
 brief_settings! {
+    /// How an instance stops when a release or an autoscaler removes it.
+    pub struct Shutdown, as in "\"5s\" or { pre_stop = \"5s\", grace = \"30s\" }" {
+        /// How long it still serves, while its callers learn that it stops: the sleep of a `preStop` hook.
+        pre_stop: Span = Span::ZERO;
+        /// After which time it is killed, `pre_stop` included. Until then it refuses new requests and finishes those that it has.
+        grace: Span = Span::from_secs(30);
+    }
+}
+
+brief_settings! {
     /// A new version, which replaces the instances step by step.
     pub struct Release, as in "\"20s\" or { at = \"20s\", drain = \"5s\" }" {
         /// When it begins.

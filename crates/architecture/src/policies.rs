@@ -8,6 +8,26 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
+/// Why an attempt has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Failure {
+    /// The connection was refused: the instance is down, or not ready. It has not seen the request.
+    Refused,
+    /// The connection was reset: the instance crashed or stopped while it had the request.
+    Reset,
+    /// No answer came in time.
+    Timeout,
+    /// The instance turned the request down: it is full, sheds load or has reached a limit (HTTP 503 or 429).
+    Overloaded,
+    /// The application has failed, or a call that it needs (HTTP 500).
+    Error,
+}
+
+impl Failure {
+    pub const ALL: &'static [Self] = &[Self::Refused, Self::Reset, Self::Timeout, Self::Overloaded, Self::Error];
+}
+
 /// Which instance is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -80,7 +100,7 @@ brief_settings! {
 }
 
 impl Backoff {
-    pub(crate) fn policy(self) -> calling::Backoff {
+    pub fn policy(self) -> calling::Backoff {
         let jitter = if self.jitter { Jitter::Full } else { Jitter::None };
         calling::Backoff::exponential(self.first, self.most).with_jitter(jitter)
     }
@@ -170,7 +190,7 @@ impl Breaker {
         self.failure_rate.is_some() || self.slow_call.is_some()
     }
 
-    pub(crate) fn policy(self) -> calling::Breaker {
+    pub fn policy(self) -> calling::Breaker {
         if !self.counts_rates() {
             return calling::Breaker::new(self.failures, self.rest);
         }
@@ -272,7 +292,7 @@ impl Ejection {
         }
     }
 
-    pub(crate) fn policy(self) -> calling::Ejection {
+    pub fn policy(self) -> calling::Ejection {
         let mut rules = calling::Ejection::default();
         rules.in_a_row = self.failures.unwrap_or(rules.in_a_row);
         rules.first = self.rest.unwrap_or(rules.first);

@@ -2,7 +2,6 @@
 
 use super::brief::{Brief, Short};
 use super::profile::CallProfile;
-use crate::message::Failure;
 use faultlab_core::engine::{Share, Span};
 use faultlab_policy::calling::{self, Jitter};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -21,7 +20,6 @@ macro_rules! call_settings {
         /// How services are called, by clients and by each other. What is left out has the default that its text names.
         #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
-        #[non_exhaustive]
         pub struct CallSettings {
             $($(#[$doc])+ #[serde(skip_serializing_if = "Option::is_none")] pub $field: Option<$kind>,)*
         }
@@ -29,7 +27,6 @@ macro_rules! call_settings {
         /// One call that a request needs.
         #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
         #[serde(deny_unknown_fields)]
-        #[non_exhaustive]
         pub struct Call {
             /// The service, one of its endpoints, or a queue: "orders" or "orders/pay".
             #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -62,7 +59,7 @@ macro_rules! call_settings {
             }
 
             /// The same call, made in this way.
-            pub(in super::super) fn with(self, settings: &CallSettings) -> Self {
+            pub fn with(self, settings: &CallSettings) -> Self {
                 Self { $($field: settings.$field.clone(),)* ..self }
             }
         }
@@ -175,12 +172,12 @@ impl CallSettings {
         all
     }
 
-    pub(crate) fn is_grpc(&self) -> bool {
+    pub fn is_grpc(&self) -> bool {
         matches!(self.profile, Some(CallProfile::GoZero | CallProfile::GrpcGo))
     }
 
     /// The waits between tries to connect. Those of gRPC grow and spread in its own way.
-    pub(crate) fn waits_to_reconnect(&self) -> Option<calling::Backoff> {
+    pub fn waits_to_reconnect(&self) -> Option<calling::Backoff> {
         let Brief(backoff) = self.reconnect?;
         if !self.is_grpc() {
             return Some(backoff.policy());

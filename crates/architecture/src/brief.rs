@@ -77,6 +77,7 @@ impl<T: JsonSchema> JsonSchema for Brief<T> {
 }
 
 /// Makes a table of settings whose first one is its short form.
+#[macro_export]
 macro_rules! brief_settings {
     (
         $(#[$about:meta])+
@@ -99,14 +100,15 @@ macro_rules! brief_settings {
             }
         }
 
-        $crate::config::brief::short_form! { $name, $first: $first_kind, as in $example }
+        $crate::short_form! { $name, $first: $first_kind, as in $example }
     };
 }
 
 /// Lets one setting of a table stand for the whole.
+#[macro_export]
 macro_rules! short_form {
     ($name:ident, $first:ident: $first_kind:ty, as in $example:literal) => {
-        impl $crate::config::brief::Short for $name {
+        impl $crate::brief::Short for $name {
             const EXPECTS: &'static str = $example;
 
             fn read(text: &str) -> Result<Self, String> {
@@ -123,18 +125,19 @@ macro_rules! short_form {
 }
 
 /// Lets a value that has `FromStr` and `Display` be written as a number or as a text.
+#[macro_export]
 macro_rules! number_or_text {
     ($name:ident, as in $example:literal) => {
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                let text = deserializer.deserialize_any($crate::config::brief::Text($example))?;
+                let text = deserializer.deserialize_any($crate::brief::Text($example))?;
                 text.parse().map_err(serde::de::Error::custom)
             }
         }
 
         impl serde::Serialize for $name {
             fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                $crate::config::brief::write_short(&self.to_string(), serializer)
+                $crate::brief::write_short(&self.to_string(), serializer)
             }
         }
 
@@ -149,10 +152,10 @@ macro_rules! number_or_text {
         }
     };
 }
-pub(in super::super) use {brief_settings, number_or_text, short_form};
+pub use crate::{brief_settings, number_or_text, short_form};
 
 /// Reads a number or a text as a text. It holds examples for error messages.
-pub(super) struct Text(pub(super) &'static str);
+pub struct Text(pub &'static str);
 
 impl Visitor<'_> for Text {
     type Value = String;
@@ -179,7 +182,7 @@ impl Visitor<'_> for Text {
 }
 
 /// Writes a text, without quotes if it is a whole number.
-pub(super) fn write_short<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
+pub fn write_short<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
     match text.parse::<u32>() {
         Ok(number) => serializer.serialize_u32(number),
         Err(_) => serializer.serialize_str(text),
