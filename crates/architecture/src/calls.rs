@@ -90,8 +90,7 @@ call_settings! {
     retry_on: Vec<Failure>;
     /// Whether a retry avoids the instance that has just failed: false.
     retry_elsewhere: bool;
-    /// How long it waits before it asks again, as in "25ms" or { first = "25ms", most = "1s" }: not at all. Each wait is twice as
-    /// long as the one before.
+    /// How long it waits before it asks again, as in "25ms" or { first = "25ms", most = "1s" }: not at all.
     backoff: Brief<Backoff>;
     /// The most retries as a share of the requests, as in "10%" or { share = "20%", least = "10/s" }: no bound.
     budget: Brief<Budget>;
@@ -117,6 +116,8 @@ call_settings! {
     /// After how many failures in a row a caller leaves out an instance, as in 5 or { failures = 5, rest = "30s", most = "10%" }: never.
     /// {} takes the defaults of the `profile`.
     eject: Brief<Ejection>;
+    /// Which kinds of failure count for `eject`, as in ["refused", "timeout"]: all. The others count as successes.
+    eject_on: Vec<Failure>;
     /// How many calls of a service a caller has open at once; it fails the others immediately: no bound.
     at_once: u32;
     /// With how many open requests a caller passes over an instance, as long as another has fewer: never.
@@ -182,7 +183,7 @@ impl CallSettings {
         if !self.is_grpc() {
             return Some(backoff.policy());
         }
-        let waits = backoff.policy().with_factor(160);
+        let waits = Backoff { factor: backoff.factor.or("1.6".parse().ok()), ..backoff }.policy();
         Some(if backoff.jitter { waits } else { waits.with_jitter(Jitter::Around(Share::from_ppm(200_000))) })
     }
 

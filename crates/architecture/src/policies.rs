@@ -1,7 +1,7 @@
 //! The settings of single policies: balancers, retries, breakers, ejection and rate limits.
 
 use super::brief::{Short, brief_settings, number_or_text};
-use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Factor, Rate, Share, Span};
 use faultlab_policy::calling::{self, Choose, Jitter, Rates, Recent};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -90,19 +90,24 @@ pub enum Throttling {
 brief_settings! {
     /// How long a caller waits before it asks again.
     pub struct Backoff, as in "\"25ms\" or { first = \"25ms\", most = \"1s\" }" {
-        /// The first wait. Each later one is twice as long.
+        /// The first wait.
         first: Span = Span::from_millis(25);
         /// The longest wait of all.
         most: Span = Span::from_secs(10);
         /// Whether a random part of each wait is left out, so that callers do not come back together.
         jitter: bool = false;
+        /// How many times as long each wait is as the one before: 2.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Option<f64>")]
+        factor: Option<Factor> = None;
     }
 }
 
 impl Backoff {
     pub fn policy(self) -> calling::Backoff {
         let jitter = if self.jitter { Jitter::Full } else { Jitter::None };
-        calling::Backoff::exponential(self.first, self.most).with_jitter(jitter)
+        let percent = self.factor.map_or(200, |factor| (factor.as_thousandths() / 10).try_into().unwrap_or(u32::MAX));
+        calling::Backoff::exponential(self.first, self.most).with_factor(percent).with_jitter(jitter)
     }
 }
 

@@ -29,7 +29,8 @@ impl CallProfile {
     pub fn call_settings(self) -> CallSettings {
         // A proxy resets the stream of an attempt that it gives up. It passes on no deadline that a service must obey.
         let proxy = CallSettings { cancel: Some(true), ..CallSettings::default() };
-        let backoff = Backoff { first: Span::from_millis(25), most: Span::from_millis(250), jitter: true };
+        let backoff =
+            Backoff { first: Span::from_millis(25), most: Span::from_millis(250), jitter: true, factor: None };
         match self {
             Self::GoZero => CallSettings {
                 timeout: Some(Span::from_secs(2)),
@@ -45,7 +46,7 @@ impl CallProfile {
                 reconnect: Some(Brief(Backoff {
                     first: Span::from_secs(1),
                     most: Span::from_secs(120),
-                    jitter: false,
+                    ..Backoff::default()
                 })),
                 deadline: Some(true),
                 cancel: Some(true),

@@ -31,6 +31,7 @@ pub(super) struct Policy {
     pub(super) limit: Option<Limit>,
     pub(super) breaker: Option<Breaker>,
     pub(super) eject: Option<Ejection>,
+    pub(super) eject_on: Option<Failures>,
     /// Whether a sidecar retries each of these attempts too, which a scenario cannot say.
     pub(super) hides_retries: bool,
 }
@@ -105,6 +106,12 @@ impl Failures {
         Some(kinds)
     }
 
+    /// What counts for `max_fails` of nginx: an attempt without an answer, and an answer that is `retried`.
+    pub(super) fn counted_by_nginx(retried: Option<Self>) -> Self {
+        let [.., overloaded, error] = retried.map_or([false; 5], |kinds| kinds.0);
+        Self([true, true, true, overloaded, error])
+    }
+
     fn written(self) -> Value {
         FAILURES
             .into_iter()
@@ -136,6 +143,7 @@ impl Policy {
             limit: self.limit.or(others.limit),
             breaker: self.breaker.or(others.breaker),
             eject: self.eject.or(others.eject),
+            eject_on: self.eject_on.or(others.eject_on),
             hides_retries: self.hides_retries || others.hides_retries,
         }
     }
@@ -190,6 +198,10 @@ impl Policy {
         if self.retry_elsewhere == Some(true) {
             self.retries = self.retries.map(|retries| retries.min(servers - 1));
         }
+        // While these servers are out, the proxy has others.
+        if let Some(eject) = self.eject.as_mut().filter(|_| self.eject_on.is_some()) {
+            eject.panic = Some(crate::numbers::percent(1));
+        }
         self.at_once_each = each.filter(|_| servers > 1);
         if let Some(limit) = &mut self.limit {
             limit.rate = crate::numbers::rate(share(limit.rate.as_millihertz())).parse().unwrap_or(limit.rate);
@@ -232,6 +244,7 @@ impl Policy {
             ("limit", self.limit.map(|it| concise(it, &["rate", "burst"]))),
             ("breaker", self.breaker.map(|it| concise(it, &["rest"]))),
             ("eject", eject.map(value)),
+            ("eject_on", eject.and(self.eject_on).map(Failures::written)),
         ];
         settings.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?))).collect()
     }
@@ -239,7 +252,7 @@ impl Policy {
 
 /// Envoy's backoff, which is at most ten times as long as its base.
 pub(super) fn backoff_of_envoy(base: Span) -> Backoff {
-    Backoff { first: base, most: base.times(10), jitter: true }
+    Backoff { first: base, most: base.times(10), jitter: true, factor: None }
 }
 
 /// No answer comes sooner than a millisecond, and a scenario refuses a timeout that none can meet.

@@ -89,7 +89,7 @@ impl File {
         match kind {
             Kind::GoZero => file.documents.iter().try_for_each(|root| go_zero::name(root).map(drop))?,
             Kind::Spring => drop(spring::parse(&file.text)?),
-            _ => Proxies::default().add(&file, &file.source(), &|_| None, &mut Ledger::default())?,
+            _ => Proxies::default().add(&file, &file.source(), "", &|_| None, &mut Ledger::default())?,
         }
         for other in others {
             other.ignore("it is of another kind than the rest of its file");
@@ -162,7 +162,10 @@ fn add_proxies(files: &[File], inventory: &mut Inventory, ledger: &mut Ledger) -
         for file in files {
             let text = mounted::rendered(&file.text, container, &|host| replicas(host, runner).is_some());
             let source = Source { text: &text, ..file.source() };
-            proxies.add(file, &source, &|host| replicas(host, runner), ledger)?;
+            let is_product = |it: &Component| it.image.contains(&file.kind.product().to_lowercase());
+            let own = runner.or_else(|| inventory.only(is_product)).map(|place| &inventory.components[place]);
+            let image = own.filter(|it| is_product(it)).map_or("", |it| &it.image);
+            proxies.add(file, &source, image, &|host| replicas(host, runner), ledger)?;
         }
         groups.push((home, proxies));
     }

@@ -138,7 +138,8 @@ pub(super) fn policy(habit: &Habit) -> Policy {
         // A scenario doubles its wait with each retry, unless that has a bound.
         let grows = quantile(&habit.later_waits, 50) > wait + wait / 2;
         let most = if grows || habit.later_waits.is_empty() { Backoff::default().most } else { length(wait) };
-        policy.backoff = (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, jitter: false });
+        policy.backoff =
+            (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, ..Backoff::default() });
     }
     if have_timeout(&habit.timeouts, &habit.successes) {
         policy.timeout = Some(length(quantile(&habit.timeouts, 50)));

@@ -10,6 +10,7 @@ pub(crate) use upstream::container_at;
 use super::{File, Source};
 use crate::declared::{Backend, Component};
 use crate::document::{Ledger, Node};
+use crate::names::file_name;
 use crate::{Kind, Refusal};
 
 /// The weight of one route. No file says how many requests take it, so all routes count alike.
@@ -31,8 +32,21 @@ pub(super) struct Proxies {
     haproxy: haproxy::Files,
 }
 
+/// The major and the minor version in the tag of an image, as in `haproxy:2.8-alpine`. Some defaults depend on it.
+type Version = [u32; 2];
+
+fn version(image: &str) -> Option<Version> {
+    let (_, tag) = file_name(image.split('@').next()?).split_once(':')?;
+    let mut numbers = tag.split('-').find(|part| part.contains(char::is_numeric))?.trim_start_matches('v').split('.');
+    // A tag without a minor version stands for the newest one.
+    Some([numbers.next()?.parse().ok()?, numbers.next().map_or(Some(u32::MAX), |minor| minor.parse().ok())?])
+}
+
 /// The kind of a text in a proxy's own notation. Its first line must fit, because a manifest may hold such a text further down.
 pub(super) fn kind_of_text(text: &str) -> Option<Kind> {
+    if !nginx::dumped(text).is_empty() {
+        return Some(Kind::Nginx);
+    }
     let line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with('#'))?;
     let (word, rest) = line.split_once([' ', '\t', '{']).unwrap_or((line, ""));
     if !is_keyword(word) || rest.trim_start().starts_with([':', '=']) {
@@ -49,17 +63,19 @@ pub(super) fn kind_of_yaml(root: &Node) -> Option<Kind> {
 }
 
 impl Proxies {
+    /// `image` is that of the container that runs the file, or empty.
     pub(super) fn add(
         &mut self,
         file: &File,
         source: &Source,
+        image: &str,
         replicas: Replicas,
         ledger: &mut Ledger,
     ) -> Result<(), Refusal> {
         match file.kind {
             Kind::Nginx => self.nginx.add(source, &file.target, ledger)?,
-            Kind::Haproxy => self.haproxy.add(source, ledger)?,
-            _ => self.envoys.push(envoy::read(source, replicas, ledger)?),
+            Kind::Haproxy => self.haproxy.add(source, version(image), ledger)?,
+            _ => self.envoys.push(envoy::read(source, version(image), replicas, ledger)?),
         }
         Ok(())
     }

@@ -8,8 +8,8 @@ use crate::declared::Backend;
 use crate::document::SHADOWED;
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
 use crate::words::relaxed;
-use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
+use faultlab_core::engine::{Factor, Span};
 
 /// The weight of a route, or of a group of weighted routes. No file says how many requests take each, so all count alike.
 const ROUTE: u64 = 1_000;
@@ -221,9 +221,7 @@ fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> Policy {
     let first = filter.parsed(3, "backoff.first-backoff", duration);
     let first = first.or(args.at("backoff").is_set().then_some(Span::from_millis(5)));
     let most = filter.parsed(4, "backoff.max-backoff", duration).unwrap_or(UNBOUNDED);
-    if filter.parsed(5, "backoff.factor", |factor| factor.parse::<u32>().ok()).is_some_and(|factor| factor != 2) {
-        filter.setting.ignore("a simulated backoff doubles, whatever its `factor`");
-    }
+    let factor = filter.parsed(5, "backoff.factor", |factor| factor.parse().ok()).filter(|it| *it != Factor::whole(2));
     filter.words(6, "backoff.based-on-previous-value");
     if filter.inline.len() > 7 {
         filter.setting.ignore("the jitter and the timeout of `Retry` are not read");
@@ -234,7 +232,7 @@ fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> Policy {
     Policy {
         retries: Some(if kinds.is_empty() { 0 } else { retries }),
         retry_on: Failures::named(&kinds),
-        backoff: first.map(|first| Backoff { first, most, jitter: false }),
+        backoff: first.map(|first| Backoff { first, most, jitter: false, factor }),
         ..Policy::default()
     }
 }

@@ -8,7 +8,7 @@ use crate::numbers::{clamped, percent};
 use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy};
 use crate::words::relaxed;
 use faultlab_architecture::calls::BreakerWindow as Window;
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Factor, Share, Span};
 
 const DEFAULT_WAIT: Span = Span::from_millis(500);
 
@@ -243,7 +243,7 @@ impl<'s> Instance<'s> {
             }
         }
         let backoff = match counted {
-            [] => Backoff { first: DEFAULT_WAIT, most: DEFAULT_WAIT, jitter: false },
+            [] => Backoff { first: DEFAULT_WAIT, most: DEFAULT_WAIT, ..Backoff::default() },
             configs => Self { module: self.module, configs: configs.to_vec() }.backoff(),
         };
         Policy { retries: Some(attempts.unwrap_or(3) - 1), backoff: Some(backoff), ..Policy::default() }
@@ -251,19 +251,25 @@ impl<'s> Instance<'s> {
 
     fn backoff(&self) -> Backoff {
         let first = self.at("wait-duration").duration().unwrap_or(DEFAULT_WAIT);
-        let mut most = first;
-        let exponential = self.at("enable-exponential-backoff");
-        if exponential.is_on() {
-            most = self.at("exponential-max-wait-duration").duration().unwrap_or(UNBOUNDED);
-            if !matches!(self.at("exponential-backoff-multiplier").text().as_deref(), Some("2" | "2.0")) {
-                exponential.ignore("simulated waits double, whatever the multiplier is");
-            }
-        }
         let randomized = self.at("enable-randomized-wait");
-        if randomized.is_on() {
+        let jitter = randomized.is_on();
+        if jitter {
             randomized.ignore("simulated jitter only shortens a wait");
         }
-        Backoff { first, most, jitter: randomized.is_on() }
+        if !self.at("enable-exponential-backoff").is_on() {
+            return Backoff { first, most: first, jitter, factor: None };
+        }
+        let multiplier = self.at("exponential-backoff-multiplier");
+        let cap = self.at("exponential-max-wait-duration");
+        let is_capped = multiplier.is_set() && (!jitter || self.at("randomized-wait-factor").is_set());
+        if !is_capped {
+            cap.ignore(
+                "Resilience4j follows it only beside a multiplier, and with random waits a `randomizedWaitFactor`",
+            );
+        }
+        let most = is_capped.then(|| cap.duration()).flatten().unwrap_or(UNBOUNDED);
+        let factor = multiplier.parsed(|text| text.parse().ok()).or("1.5".parse().ok());
+        Backoff { first, most, jitter, factor: factor.filter(|factor| *factor != Factor::whole(2)) }
     }
 
     fn limit(&self) -> Option<Limit> {

@@ -41,8 +41,7 @@ pub(in crate::configured) fn parse(text: &str) -> Result<Vec<Tree>, Refusal> {
     let is_property = |line: &str| {
         line.starts_with(char::is_alphabetic) && line.split_once('=').is_some_and(|(key, _)| !key.contains(':'))
     };
-    // Maven fills in `@name@` before Spring reads the file. YAML allows no value to begin so.
-    let text = text.replace(": @", ": $@").replace("=@", "=$@");
+    let text = without_maven(text);
     let roots = if text.lines().any(is_property) { properties(&text) } else { yaml::read(&text)? };
     // To YAML, properties that all have a colon or a space for `=` are one text.
     let roots = if matches!(&*roots, [only] if only.peek().is_some_and(|all| all.contains('.'))) {
@@ -58,6 +57,22 @@ pub(in crate::configured) fn parse(text: &str) -> Result<Vec<Tree>, Refusal> {
         Ok(tree)
     };
     roots.iter().map(tree).collect()
+}
+
+/// Maven fills in `@name@` before Spring reads the file, and YAML allows no value to begin so. It becomes `$`, as does any
+/// placeholder without a value.
+fn without_maven(text: &str) -> String {
+    let mut result = String::new();
+    let mut rest = text;
+    while let Some((before, after)) = rest.split_once('@') {
+        let beyond = after.trim_start_matches(|it: char| it.is_alphanumeric() || "._-".contains(it));
+        // In `user:p@ss@host` the first one is a part of a word.
+        let may_begin = beyond.len() < after.len() && !before.ends_with(char::is_alphanumeric);
+        let behind = beyond.strip_prefix('@').filter(|_| may_begin);
+        result.extend([before, if behind.is_some() { "$" } else { "@" }]);
+        rest = behind.unwrap_or(after);
+    }
+    result + rest
 }
 
 fn properties(text: &str) -> Vec<Rc<Node>> {

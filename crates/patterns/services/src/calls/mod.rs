@@ -322,7 +322,7 @@ impl<T: Copy> Calls<T> {
             self.needless.push(attempt);
             route.forget(now, instance, now.since(began));
         } else if !forgotten {
-            route.record(now, instance, now.since(began), status == Status::Ok);
+            route.record(now, instance, now.since(began), failure);
         }
         self.deeds.push(NodeEvent::Ended { route: at, instance, attempt, status });
         if status == Status::TimedOut && route.plan.cancel {

@@ -39,6 +39,8 @@ pub struct Plan {
     pub retry_on: Vec<Failure>,
     /// Whether it then avoids the instance that has failed.
     pub retry_elsewhere: bool,
+    /// For which failures it leaves an instance out.
+    pub(crate) eject_on: Vec<Failure>,
     /// Whether it may leave out all instances.
     pub may_eject_all: bool,
     /// How long it waits before it asks again.
@@ -399,7 +401,8 @@ impl Route {
 
     /// An attempt at `instance` has ended.
     #[inline]
-    pub(super) fn record(&mut self, now: LocalTime, instance: u32, took: Span, ok: bool) {
+    pub(super) fn record(&mut self, now: LocalTime, instance: u32, took: Span, failure: Option<Failure>) {
+        let ok = failure.is_none();
         self.balancer.ended(now, instance as usize, took, ok);
         if let Some(breaker) = &mut self.breaker {
             breaker.record_timed(now, took, ok);
@@ -408,7 +411,7 @@ impl Route {
             throttle.record(now, ok);
         }
         if let Some((outliers, _)) = &mut self.outliers {
-            outliers.record(now, instance as usize, ok);
+            outliers.record(now, instance as usize, failure.is_none_or(|kind| !self.plan.eject_on.contains(&kind)));
         }
         // Once `pick_first` has a connection, it stops trying the other instances. When that breaks, it tries each of them at once.
         let is_connected = ok && self.choice.as_ref().is_some_and(|choice| choice.has_picked_first(instance));

@@ -64,7 +64,7 @@ impl MessageQueue {
             timeout: Some(self.timeout),
             balancer: Some(Balancing::Least),
             // In reality consumers connect to the broker, so one that is down gets no messages.
-            reconnect: Some(Brief(Backoff { first: second, most: second, jitter: false })),
+            reconnect: Some(Brief(Backoff { first: second, most: second, ..Backoff::default() })),
             ..Call::to(&*self.consumer)
         };
         Service {

@@ -155,6 +155,7 @@ impl<'t, 'c> Ways<'t, 'c> {
             attempts: settings.retries.unwrap_or(0).saturating_add(1),
             retry_on: settings.retry_on.clone().unwrap_or_else(|| Failure::ALL.to_vec()),
             retry_elsewhere: settings.retry_elsewhere.unwrap_or(false),
+            eject_on: settings.eject_on.clone().unwrap_or_else(|| Failure::ALL.to_vec()),
             may_eject_all: settings.eject.is_some_and(|eject| eject.0.panic == Some(Share::NEVER)),
             backoff: settings.backoff.map(|backoff| backoff.0.policy()),
             hedge: settings.hedge,

@@ -4,7 +4,7 @@ mod clusters;
 mod routes;
 
 use super::upstream::Upstream;
-use super::{EXTRA_CALL, MAX_ITEMS, ROUTE, Replicas, Source, component};
+use super::{EXTRA_CALL, MAX_ITEMS, ROUTE, Replicas, Source, Version, component};
 use crate::Refusal;
 use crate::declared::{Backend, Component};
 use crate::document::{Harmless, Ledger, Node};
@@ -21,7 +21,12 @@ struct Reader<'n> {
     backends: Vec<Backend>,
 }
 
-pub(super) fn read(source: &Source, replicas: Replicas, ledger: &mut Ledger) -> Result<Component, Refusal> {
+pub(super) fn read(
+    source: &Source,
+    version: Option<Version>,
+    replicas: Replicas,
+    ledger: &mut Ledger,
+) -> Result<Component, Refusal> {
     let root = &source.documents[0];
     let clusters = below(&[root], "~static_resources.clusters").into_iter();
     let clusters = clusters.filter_map(|cluster| Some((cluster.text_at("name")?, cluster))).collect();
@@ -66,6 +71,10 @@ pub(super) fn read(source: &Source, replicas: Replicas, ledger: &mut Ledger) -> 
         } else if clusters::has_uneven_hosts(cluster, replicas) {
             cluster.ignore_at("type", "each address of a host gets a share in Envoy, and here each host does");
         }
+    }
+    // Before 1.28 Envoy ejected one host whatever the greatest share was.
+    for eject in reader.backends.iter_mut().filter_map(|backend| backend.policy.eject.as_mut()) {
+        eject.always_one = eject.always_one.or(version.filter(|version| *version < [1, 28]).map(|_| true));
     }
     let ports = listeners
         .iter()

@@ -10,7 +10,8 @@ use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, Pool};
 use faultlab_architecture::profile::ProbeProfile;
 use faultlab_core::engine::Span;
 
-pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstream {
+/// `is_random` says which balancer is the default.
+pub(super) fn read(name: &str, section: &Section, is_random: bool, replicas: Replicas) -> Upstream {
     let settings = &section.settings;
     let (mut servers, options): (Vec<Server>, Vec<Settings>) = servers(section, replicas).into_iter().unzip();
     for server in &servers {
@@ -36,9 +37,12 @@ pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstrea
     }
     let active = servers.iter().zip(&options).filter(|(server, _)| server.priority == 0 && server.weight > 0);
     let active: Vec<&Settings> = active.map(|(_, options)| options).collect();
+    // Only round robin is simulated with weights, and it gives the servers the same shares.
+    let is_even = servers.iter().filter(|server| server.priority == 0).all(|server| server.weight == servers[0].weight);
+    let default = (is_random && is_even && active.len() > 1).then_some("least-of-two");
     let policy = Policy {
         timeout: settings.time("timeout-server").or(Some(NO_TIMEOUT)),
-        balancer: settings.get("balance").and_then(|balance| balance.parsed(balancer)).flatten(),
+        balancer: settings.get("balance").and_then(|balance| balance.parsed(balancer)).unwrap_or(default),
         slow_start,
         ..retries(settings, active.len()).or(limits(settings, &active).unwrap_or_default())
     };
@@ -185,7 +189,7 @@ fn retries(settings: &Settings, servers: usize) -> Policy {
         retries: settings.number("retries").or(Some(3)),
         retry_on: Some(retry_on),
         retry_elsewhere: is_redispatched.then_some(true),
-        backoff: pauses.then_some(Backoff { first: pause, most: pause, jitter: false }),
+        backoff: pauses.then_some(Backoff { first: pause, most: pause, ..Backoff::default() }),
         ..Policy::default()
     }
 }

@@ -4,7 +4,7 @@ mod backends;
 mod conditions;
 mod syntax;
 
-use super::{MAX_ITEMS, Replicas, Source, all, component};
+use super::{MAX_ITEMS, Replicas, Source, Version, all, component};
 use crate::Refusal;
 use crate::declared::Component;
 use crate::document::{Field, Harmless, Ledger, Node, SHADOWED};
@@ -15,9 +15,15 @@ use faultlab_core::engine::ordered::OrderedMap;
 const SECTIONS: &str = "global defaults frontend backend listen resolvers userlist peers mailers cache program ring http-errors \
                         log-forward fcgi-app crt-store";
 
-/// The sections of each proxy.
+/// From this version on, a backend without `balance` has `random` in place of `roundrobin`.
+const RANDOM_SINCE: Version = [3, 3];
+
+const NO_VERSION: &str = "No image tells its version, so a backend without `balance` has the default of HAProxy 3.3 and later: \
+    the less loaded of two random servers. Earlier versions use round robin.";
+
+/// The sections of each proxy, and its version.
 #[derive(Debug, Default)]
-pub(super) struct Files(Vec<Vec<Field>>);
+pub(super) struct Files(Vec<(Vec<Field>, Option<Version>)>);
 
 /// Settings by their keys, with those that are inherited.
 #[derive(Clone, Default)]
@@ -68,19 +74,24 @@ impl<'n> Settings<'n> {
 
 impl Files {
     /// A file continues the one before it, as with several `-f`, unless both have a `global` section.
-    pub(super) fn add(&mut self, source: &Source, ledger: &mut Ledger) -> Result<(), Refusal> {
+    pub(super) fn add(
+        &mut self,
+        source: &Source,
+        version: Option<Version>,
+        ledger: &mut Ledger,
+    ) -> Result<(), Refusal> {
         let root = syntax::parse(source.text)?;
         ledger.add(source.file, "HAProxy", &root, Harmless(include_str!("harmless.txt")));
         let has_global = |sections: &[Field]| sections.iter().any(|(kind, _)| &**kind == "global");
-        match self.0.last_mut().filter(|last| !has_global(last) || !has_global(root.entries())) {
-            Some(last) => last.extend_from_slice(root.entries()),
-            None => self.0.push(root.entries().to_vec()),
+        match self.0.last_mut().filter(|(last, _)| !has_global(last) || !has_global(root.entries())) {
+            Some((last, _)) => last.extend_from_slice(root.entries()),
+            None => self.0.push((root.entries().to_vec(), version)),
         }
         Ok(())
     }
 
     pub(super) fn proxies(self, replicas: Replicas) -> Vec<Component> {
-        self.0.iter().map(|fields| proxy(&sections(fields), replicas)).collect()
+        self.0.iter().map(|(fields, version)| proxy(&sections(fields), *version, replicas)).collect()
     }
 }
 
@@ -107,7 +118,7 @@ fn sections(fields: &[Field]) -> Vec<(&str, Section<'_>)> {
     sections
 }
 
-fn proxy(sections: &[(&str, Section)], replicas: Replicas) -> Component {
+fn proxy(sections: &[(&str, Section)], version: Option<Version>, replicas: Replicas) -> Component {
     let of_kinds =
         |kinds: &'static [&str]| sections.iter().filter(|(kind, _)| kinds.contains(kind)).map(|(_, section)| section);
     let named = of_kinds(&["backend", "listen"]).filter_map(|section| Some((section.node.text_at("name")?, section)));
@@ -116,6 +127,7 @@ fn proxy(sections: &[(&str, Section)], replicas: Replicas) -> Component {
     let mut upstreams = OrderedMap::new();
     let mut routes = Vec::new();
     let mut servers = 0;
+    let is_random = version.is_none_or(|version| version >= RANDOM_SINCE);
     for frontend in of_kinds(&["frontend", "listen"]) {
         let binds =
             all(frontend.node, "bind").filter(|bind| bind.peek().is_some_and(|text| text.contains(" maxconn ")));
@@ -133,7 +145,8 @@ fn proxy(sections: &[(&str, Section)], replicas: Replicas) -> Component {
                     limit.inspect(|(_, node)| {
                         node.ignore("here it holds for each route, and further requests fail at once")
                     });
-                    let upstream = upstreams.entry(name).or_insert_with(|| backends::read(name, backend, replicas));
+                    let upstream =
+                        upstreams.entry(name).or_insert_with(|| backends::read(name, backend, is_random, replicas));
                     servers += upstream.servers as usize;
                     routes.extend(
                         upstream.backends(weight, Policy { at_once: limit.map(|(max, _)| max), ..Policy::default() }),
@@ -148,7 +161,12 @@ fn proxy(sections: &[(&str, Section)], replicas: Replicas) -> Component {
         unused.node.ignore("no imported rule sends requests to it");
     }
     let binds = of_kinds(&["frontend", "listen"]).flat_map(|frontend| all(frontend.node, "bind"));
-    component("haproxy", routes, &Vec::from_iter(binds.filter_map(|bind| bind.peek()?.split(' ').next())))
+    let mut proxy =
+        component("haproxy", routes, &Vec::from_iter(binds.filter_map(|bind| bind.peek()?.split(' ').next())));
+    let mut random = upstreams.iter().filter(|(_, upstream)| upstream.policy.balancer == Some("least-of-two"));
+    let is_guess = version.is_none() && random.any(|(name, _)| named[name].settings.get("balance").is_none());
+    proxy.notes.extend(is_guess.then(|| NO_VERSION.to_owned()));
+    proxy
 }
 
 /// The settings of a frontend that name a backend and get requests. The first rule that matches counts.

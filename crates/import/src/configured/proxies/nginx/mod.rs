@@ -24,7 +24,27 @@ const OF_SITES: [&str; 4] = ["conf.d", "http.d", "sites-enabled", "servers"];
 const MAX_DIRECTIVES: usize = 1_000_000;
 
 #[derive(Debug, Default)]
-pub(super) struct Files(Vec<(String, Rc<Node>)>);
+pub(super) struct Files {
+    mains: Vec<(String, Rc<Node>)>,
+    fragments: Vec<(String, Rc<Node>)>,
+}
+
+/// The files in the output of `nginx -T`, the main one first. Each has its path, its first line and its text.
+pub(super) fn dumped(text: &str) -> Vec<(&str, usize, String)> {
+    let mut files: Vec<(&str, usize, String)> = Vec::new();
+    // The verdict on the configuration is on standard error, which may be mixed in.
+    for (line, number) in text.lines().map(|line| if line.starts_with("nginx: ") { "" } else { line }).zip(1..) {
+        let path = line.strip_prefix("# configuration file ").and_then(|rest| rest.strip_suffix(':'));
+        match (path, files.last_mut()) {
+            (Some(path), _) => files.push((path, number + 1, String::new())),
+            (None, Some((.., text))) => text.extend([line, "\n"]),
+            // A file with a directive before the first such line only has a comment that looks like one.
+            (None, None) if line.split('#').next().is_some_and(|code| code.trim_end().ends_with([';', '{'])) => break,
+            (None, None) => {}
+        }
+    }
+    files
+}
 
 /// Whether a statement of a text begins as only those of nginx do.
 pub(super) fn is_one(text: &str) -> bool {
@@ -41,17 +61,24 @@ pub(super) fn is_one(text: &str) -> bool {
 impl Files {
     /// `path` is the one under which nginx sees the file, if that is known.
     pub(super) fn add(&mut self, source: &Source, path: &str, ledger: &mut Ledger) -> Result<(), Refusal> {
-        let root = syntax::parse(source.text)?;
-        ledger.add(source.file, "nginx", &root, Harmless(include_str!("harmless.txt")));
-        self.0.push((path.replace('\\', "/"), root));
+        let mut files = dumped(source.text);
+        if files.is_empty() {
+            files.push((path, 1, source.text.to_owned()));
+        }
+        let is_dump = files.len() > 1;
+        for (index, (path, line, text)) in files.into_iter().enumerate() {
+            let root = syntax::parse(&text, line)?;
+            ledger.add(source.file, "nginx", &root, Harmless(include_str!("harmless.txt")));
+            let is_main = if is_dump { index == 0 } else { root.get("http").or(root.get("stream")).is_some() };
+            if is_main { &mut self.mains } else { &mut self.fragments }.push((path.replace('\\', "/"), root));
+        }
         Ok(())
     }
 
     /// A proxy for each main file. A file often has another path in a repository than in its container, so the fragments that no `include`
     /// names join the `http` of the first proxy, as those in `conf.d` do.
     pub(super) fn proxies(self, addresses: Replicas) -> Result<Vec<Component>, Refusal> {
-        let is_main = |root: &Node| root.get("http").or(root.get("stream")).is_some();
-        let (mains, fragments): (Vec<_>, Vec<_>) = self.0.into_iter().partition(|(_, root)| is_main(root));
+        let Self { mains, fragments } = self;
         let mut includes = Includes {
             fragments: &fragments,
             used: OrderedSet::new(),
@@ -140,28 +167,34 @@ impl Includes<'_> {
         Ok(fields)
     }
 
-    /// The fragments that an `include` means: by their name, or for a wildcard by their folder too.
+    /// The fragments that an `include` means: by their path, or else by their name, and for a wildcard by their folder too.
     fn named_by(&mut self, include: &Rc<Node>) -> Vec<usize> {
         let pattern = include.text().unwrap_or_default();
         let (folder, name) = last_parts(pattern);
         let parts = |index: &usize| last_parts(&self.fragments[*index].0);
         let indexes = 0..self.fragments.len();
-        let found: Vec<usize> = match name.split_once('*') {
-            Some((start, end)) => {
-                self.has_wildcard = true;
-                let fits =
-                    |(parent, file): (&str, &str)| parent == folder && file.starts_with(start) && file.ends_with(end);
-                indexes.filter(|index| fits(parts(index))).collect()
-            }
-            None => Vec::from_iter(
-                indexes.filter(|index| parts(index).1 == name).max_by_key(|index| parts(index).0 == folder),
-            ),
+        let has_path = |index: &usize| {
+            let mut steps = self.fragments[*index].0.trim_end_matches(".template").rsplit('/');
+            pattern.contains('/') && pattern.rsplit('/').all(|wanted| steps.next().is_some_and(|it| fits(wanted, it)))
         };
+        let mut found = Vec::from_iter(indexes.clone().filter(has_path));
+        let namesakes = indexes.filter(|index| fits(name, parts(index).1));
+        if found.is_empty() && name.contains('*') {
+            found.extend(namesakes.filter(|index| parts(index).0 == folder));
+        } else if !pattern.contains('*') && found.len() != 1 {
+            found = Vec::from_iter(namesakes.max_by_key(|index| parts(index).0 == folder));
+        }
+        self.has_wildcard |= name.contains('*');
         if found.is_empty() && !STOCK.iter().any(|stock| pattern.contains(stock)) {
             self.unmatched.push(Rc::clone(include));
         }
         found
     }
+}
+
+/// Whether a step of a path fits one of a pattern, which may have a wildcard.
+fn fits(pattern: &str, step: &str) -> bool {
+    pattern.split_once('*').map_or(pattern == step, |(start, end)| step.starts_with(start) && step.ends_with(end))
 }
 
 /// The innermost folder of a path, and its file. The official image renders `x.template` to `x`.

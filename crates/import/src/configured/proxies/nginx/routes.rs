@@ -46,11 +46,6 @@ pub(super) fn proxy(http: &Node, stream: Option<&Node>, addresses: Replicas) -> 
         reader.visit(context, addresses);
     }
     let mut proxy = component("nginx", reader.backends, &reader.listens);
-    if proxy.backends.iter().any(|backend| backend.policy.eject.is_some()) {
-        let note = "`eject` stands for `max_fails`. Unlike nginx, it also counts errors of the application, and asks all \
-                    servers again when none is left. Set its `panic` to \"0%\" to see \"no live upstreams\".";
-        proxy.notes.push(note.to_owned());
-    }
     let mut by_rate = OrderedMap::new();
     for zone in reader.zones.iter().flatten() {
         if !std::ptr::eq(*by_rate.entry(zone.at("rate").and_then(Node::peek)).or_insert(*zone), *zone) {
@@ -178,7 +173,9 @@ impl<'n> Reader<'n> {
         upstream.is_tcp = is_stream;
         let (zone, limit) = self.limit().unzip();
         self.zones.push(zone);
-        let policy = Policy { limit, ..self.policy(module, is_stream, upstream.servers) };
+        let mut policy = Policy { limit, ..self.policy(module, is_stream, upstream.servers) };
+        let retried = policy.retry_on.filter(|_| policy.retries > Some(0));
+        policy.eject_on = upstream.policy.eject.map(|_| Failures::counted_by_nginx(retried));
         self.backends.extend(upstream.backends(ROUTE, policy));
     }
 

@@ -15,8 +15,9 @@ struct Parser<'t> {
     line: usize,
 }
 
-pub(super) fn parse(text: &str) -> Result<Rc<Node>, Refusal> {
-    Ok(Node::of_entries(1, Parser { rest: text, line: 1 }.block(0)?))
+/// The directives of a text that begins at this line of its file.
+pub(super) fn parse(text: &str, line: usize) -> Result<Rc<Node>, Refusal> {
+    Ok(Node::of_entries(line, Parser { rest: text, line }.block(0)?))
 }
 
 impl<'t> Parser<'t> {

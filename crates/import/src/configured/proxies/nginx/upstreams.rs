@@ -89,14 +89,15 @@ fn ejection(servers: &[Server]) -> Option<Ejection> {
     for other in servers.iter().filter(|server| rule(server) != (failures, rest) && is_simulated(server, servers)) {
         other.report("it has the `max_fails` and `fail_timeout` of the first server here");
     }
-    // nginx fails all requests once every server is out, but it counts no error of the application. A scenario counts those too, so a
-    // few of them would make up an outage unless it asked all servers again.
     (failures > 0 && !rest.is_zero()).then_some(Ejection {
         failures: Some(clamped(failures)),
         rest: Some(rest),
         longest: Some(rest),
         most: Some(percent(100)),
-        panic: Some(percent(1)),
+        // With "no live upstreams" nginx fails each request.
+        panic: Some(percent(0)),
+        // It forgets failures only after a success, so a server that returns is out again with the next one.
+        probation: (failures > 1).then_some(true),
         ..Ejection::default()
     })
 }

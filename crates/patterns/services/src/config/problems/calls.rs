@@ -169,6 +169,10 @@ fn contradictions(written: &CallSettings, all: &CallSettings, latency: Span) -> 
     if all.eject.is_some_and(|eject| eject.0.every.is_some_and(Span::is_zero)) {
         wrong.push(("eject", "`every` is 0s".into(), "choose an interval such as \"10s\", or leave `every` out"));
     }
+    if all.eject_on.as_ref().is_some_and(Vec::is_empty) {
+        let help = "name kinds such as [\"refused\", \"timeout\"], or leave `eject` out";
+        wrong.push(("eject_on", "`eject_on` is empty, so no instance is left out".into(), help));
+    }
     if all.pool.is_some_and(|pool| pool.0.size == 0) {
         wrong.push(("pool", "the pool has no connection".into(), "choose a `size` of at least 1"));
     }
