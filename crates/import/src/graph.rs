@@ -79,9 +79,19 @@ pub(super) struct Service {
     pub(super) instances: Option<u64>,
     /// Whether it works on other requests while it waits for the answers to its calls.
     pub(super) event_driven: bool,
+    pub(super) rejections: Option<Rejections>,
     /// What it does for a request that names no endpoint.
     pub(super) work: Work,
     pub(super) endpoints: Vec<Endpoint>,
+}
+
+/// What a recording shows of a rate limit: answers such as 429.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Rejections {
+    /// How many requests the service got for one of a client, retries included.
+    pub(super) requests: f64,
+    /// The share of them that it rejected.
+    pub(super) share: f64,
 }
 
 /// Who makes a replica of a database its primary.
@@ -220,6 +230,20 @@ impl Call {
 }
 
 impl Service {
+    pub(super) fn set_rejections(&mut self, rejections: Rejections) {
+        self.rejections = Some(rejections);
+        self.notes.push(format!(
+            "It rejected {:.1}% of its requests, as with the status 429. Unless a file states its `limit`, that is a guess which \
+             rejects as many. Take it out if the real one holds for each client.",
+            rejections.share * 100.0
+        ));
+    }
+
+    /// The share of its requests that its rate limit lets in.
+    pub(super) fn admits(&self) -> f64 {
+        1.0 - self.rejections.map_or(0.0, |rejections| rejections.share)
+    }
+
     /// What it does for each kind of request.
     pub(super) fn works(&self) -> impl Iterator<Item = &Work> {
         std::iter::once(&self.work).chain(self.endpoints.iter().map(|endpoint| &endpoint.work))

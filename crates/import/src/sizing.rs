@@ -5,7 +5,8 @@
 //! of ten is enough for most.
 
 use super::graph::{ALWAYS, Call, Graph, Row, Service, Takes, Target, Way, Work};
-use super::numbers::length;
+use super::numbers::{length, rate};
+use super::policy::Limit;
 use faultlab_core::engine::Span;
 
 /// The defaults of the pattern.
@@ -39,6 +40,8 @@ pub(super) struct Sizes {
     pub(super) workers: Vec<Option<u64>>,
     /// For each service with a limit on its cores: the part of its median time in which a request computes.
     pub(super) computing: Vec<Option<f64>>,
+    /// For each service that has rejected requests, unless a file states its limit.
+    pub(super) limits: Vec<Option<Limit>>,
     /// How many requests of services one of a client leads to.
     pub(super) fan_out: f64,
     /// How long the slowest answers take, in seconds.
@@ -73,6 +76,7 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
     let mut answers = vec![Answer::default(); works.len()];
     for place in order.iter().rev() {
         answers[*place] = answer(works[*place], hop, |call| answers[row.place(call.to)]);
+        answers[*place].good *= graph.services[row.services[*place]].admits();
     }
     let asked = asked(graph);
     let good: f64 = asked.iter().map(|(to, share)| share * answers[row.place(*to)].good).sum();
@@ -114,6 +118,7 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
     Sizes {
         workers: workers.collect(),
         computing: computing.collect(),
+        limits: graph.services.iter().map(|service| limit(service, pace)).collect(),
         fan_out: all,
         slowest: slowest / 1e9,
         timeout: long.then(|| Span::from_secs(nice(slowest * 2.0 / 1e9) as u64)),
@@ -124,13 +129,33 @@ pub(super) fn sizes(graph: &Graph) -> Sizes {
     }
 }
 
+/// The rate limit of an instance that rejects the recorded share of its requests, if clients ask at this `pace`.
+fn limit(service: &Service, pace: f64) -> Option<Limit> {
+    let is_stated = service.operation.limit.is_some() || service.calls().any(|call| call.policy.limit.is_some());
+    let rejections = service.rejections.filter(|_| !is_stated)?;
+    let instances = service.instances.unwrap_or(1).max(1) as f64;
+    // Requests come at random, so a bucket runs empty now and then even below its rate. This is the loss of an M/M/1/K queue.
+    // Tokens come evenly, which is worth twice the room, and instances that take turns even out the rest.
+    let room = 2.0 * f64::from(Limit::default().burst) * instances;
+    let loss = |ratio: f64| (1.0 - ratio) / (1.0 - libm::pow(ratio, room + 1.0));
+    // The ratio of the limit to the load, by bisection.
+    let (mut low, mut high) = (0.0, 3.0);
+    for _ in 0..20 {
+        let middle = f64::midpoint(low, high);
+        if loss(middle) > rejections.share { low = middle } else { high = middle }
+    }
+    let per_second = high * pace * rejections.requests / instances;
+    Some(Limit { rate: rate((per_second * 1e3) as u64).parse().ok()?, ..Limit::default() })
+}
+
 /// How many requests each work gets for one of a client. `order` has callers before the called.
 fn counts(graph: &Graph, row: &Row, works: &[&Work], order: &[usize]) -> Vec<f64> {
     let mut counts = vec![0.0; works.len()];
     asked(graph).iter().for_each(|(to, share)| counts[row.place(*to)] += share);
     for from in order.iter().copied() {
+        let admitted = counts[from] * graph.services[row.services[from]].admits();
         for call in works[from].stages.iter().flatten() {
-            counts[row.place(call.to)] += counts[from] * part(call) * call.times as f64;
+            counts[row.place(call.to)] += admitted * part(call) * call.times as f64;
         }
     }
     counts

@@ -1,7 +1,7 @@
 //! Traces are often a sample, and metrics count every request. So a graph of traces gets its totals from the metrics.
 
 use crate::declared::is_alike;
-use crate::graph::{Graph, Pace, Service, Target, Way};
+use crate::graph::{Graph, Pace, Rejections, Service, Target, Way};
 use crate::numbers::{length, listing, rate};
 use crate::sizing::{loads, loads_of_works, part};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -42,6 +42,13 @@ pub(super) fn take(graph: &mut Graph, counted: Graph) {
     graph.about.extend(untraced_calls(graph, &counted, &places));
     graph.about.extend(other_times(graph, &counted));
     share_requests(graph, &arrived);
+    // What a sidecar rejects leaves no span.
+    for (service, place) in counted.services.iter().zip(&places) {
+        let traced = place.map(|place| &mut graph.services[place]).filter(|traced| traced.rejections.is_none());
+        if let Some((traced, rejections)) = traced.zip(service.rejections) {
+            traced.set_rejections(Rejections { requests: rejections.requests * all / pace, ..rejections });
+        }
+    }
     graph.pace = Pace { per_thousand_seconds: (pace * 1e3).round() as u64, ..counted.pace.clone() };
     let recorded = counted.recorded.filter(|_| by_loads.is_none()).and_then(|it| Some(it.rate? * pace / all));
     graph.recorded.iter_mut().for_each(|own| own.rate = recorded);

@@ -108,13 +108,13 @@ fn the_scenario_does_what_the_system_did() {
     assert!(said.contains("recorded") && !said.contains("differs"), "{said}");
 }
 
-/// Every tenth request is a hundred times slower, which no median and p99 describe. A stray trace comes a minute late.
+/// Every tenth request is a hundred times slower, which no median and p99 describe. A stray trace comes 20 s late.
 #[test]
 fn a_scenario_that_differs_gets_a_warning() {
     let mut spans = Vec::new();
     for trace in 1..=100 {
         let length = if trace % 10 == 0 { 100_000 } else { 1_000 };
-        let at = trace * 100_000 + if trace == 100 { 60_000_000 } else { 0 };
+        let at = trace * 100_000 + if trace == 100 { 20_000_000 } else { 0 };
         spans.push(Written { trace, ..span(1, 0, "shop", "SERVER", at, 4 * length) });
         spans.extend(
             (0..4).map(|turn| Written { trace, ..span(2 + turn, 1, "stock", "SERVER", at + turn * length, length) }),

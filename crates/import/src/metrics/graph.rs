@@ -4,7 +4,7 @@ use super::parties::{self, AreApart, Named, Party};
 use super::work::{MANY_CALLS, doubts, make_up_for_errors, work};
 use super::{CALLED, CALLER, CLIENTS, Edge, MESHED, Metrics};
 use crate::declared::is_gateway;
-use crate::graph::{Call, Graph, Pace, Service, Target};
+use crate::graph::{Call, Graph, Pace, Rejections, Service, Target};
 use crate::names::{distinct, valid};
 use crate::numbers::{count, listing};
 use crate::{Recorded, Refusal, cycles};
@@ -34,9 +34,23 @@ impl Edge {
     fn add(&mut self, other: &Self) {
         self.calls += other.calls;
         self.failed += other.failed;
+        self.rejected += other.rejected;
         self.is_queued |= other.is_queued;
         self.through = self.through.take().or_else(|| other.through.clone());
         other.buckets.iter().for_each(|(bound, calls)| *self.buckets.entry(*bound).or_default() += calls);
+    }
+
+    /// Takes out of the requests of a service those that its own rate limit has rejected, while clients made so many.
+    fn take_rejections(&mut self, made: &[(usize, &Self)], asked: f64) -> Option<Rejections> {
+        // It may only pass on the answers to its calls.
+        let own = self.rejected - made.iter().map(|(_, calls)| calls.rejected).sum::<f64>();
+        if own <= FREQUENT * self.rejected {
+            return None;
+        }
+        let rejections = Rejections { requests: self.calls / asked, share: own / self.calls };
+        self.calls -= own;
+        self.failed -= own;
+        Some(rejections)
     }
 
     pub(super) fn failing(&self) -> f64 {
@@ -129,7 +143,8 @@ impl Metrics {
         (services.into_iter().map(named).collect(), edges)
     }
 
-    pub(crate) fn graph(&self, are_apart: AreApart) -> Result<Graph, Refusal> {
+    pub(crate) fn graph(mut self, are_apart: AreApart) -> Result<Graph, Refusal> {
+        self.add_all()?;
         let (named, [by_ends, messages]) = self.named(are_apart);
         let is_retried =
             |ends: &[Edge; 2]| is_whole(ends) && ends[CALLED].calls > (1.0 + FREQUENT) * ends[CALLER].calls;
@@ -187,6 +202,7 @@ impl Metrics {
         for (place, (known_as, name)) in names.iter().zip(written).enumerate() {
             // A request ends with its first failed call. The order is not recorded, so those that often fail come last.
             made[place].order_by_key(|(_, edge)| edge.failing() > FREQUENT);
+            let rejections = received[place].take_rejections(&made[place], asked.calls);
             let mut work = work(&received[place], &made[place], is_gateway(known_as));
             let mut notes = doubts(&work, &received[place], &made[place], &all_names);
             notes.extend(retried.contains(known_as).then(|| RETRIED.to_owned()));
@@ -206,6 +222,7 @@ impl Metrics {
                 notes,
                 ..Service::default()
             });
+            rejections.inspect(|rejections| graph.services[place].set_rejections(*rejections));
         }
         graph.has_times = graph.services.iter().any(|service| service.work.time.is_some());
         let times = match graph.has_times {
@@ -319,7 +336,10 @@ fn add_unknown_callers<'e>(edges: &mut Vec<(&'e str, &'e str, Edge)>, by_ends: &
     by_ends.iter().for_each(|([_, to], ends)| *sent.entry(to).or_default() += ends[CALLER].calls);
     edges.retain_mut(|(from, to, edge)| {
         let part = if *from == MESHED { 1.0 - sent[*to] / edge.calls } else { 1.0 };
-        [&mut edge.calls, &mut edge.failed].into_iter().chain(edge.buckets.values_mut()).for_each(|it| *it *= part);
+        [&mut edge.calls, &mut edge.failed, &mut edge.rejected]
+            .into_iter()
+            .chain(edge.buckets.values_mut())
+            .for_each(|it| *it *= part);
         part > FREQUENT
     });
     let unknown = edges.iter_mut().filter(|(from, ..)| *from == MESHED);

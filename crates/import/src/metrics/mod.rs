@@ -1,11 +1,12 @@
 //! Metrics of a service graph: who calls whom how often, how many calls fail, and how long they take.
 //!
 //! `series` reads the two notations of Prometheus. This file knows the metrics of Istio, of Linkerd, and of the service graph connector of
-//! OpenTelemetry, which Tempo has too. `scrapes` finds what is there twice, and `parties` names the ends of edges.
-//! `graph` makes services of them, and `work` estimates what each does by itself.
+//! OpenTelemetry, which Tempo has too. `scrapes` finds what is there twice, and `periods` what is from different times.
+//! `parties` names the ends of edges, `graph` makes services of them, and `work` estimates what each does by itself.
 
 mod graph;
 mod parties;
+mod periods;
 mod rates;
 mod scrapes;
 mod series;
@@ -24,6 +25,8 @@ use series::{Series, Value};
 /// All edges of all files.
 #[derive(Debug, Default)]
 pub(super) struct Metrics {
+    /// What a series means depends on those of other files, so they wait here until all are read.
+    series: Vec<Series>,
     /// By caller and called service. Both ends of a call may report it, so each has an entry of its own.
     edges: OrderedMap<(Party, Party), [Edge; 2]>,
     /// The same for the messages of queues. A service may call another and send it messages too.
@@ -40,8 +43,6 @@ pub(super) struct Metrics {
     scrapes: Scrapes,
     /// Whether the series are Linkerd's, which count each attempt of a call.
     counts_attempts: bool,
-    /// Whether a service has the name that the connector gives to clients.
-    has_user: bool,
     /// Whether the first series is that of a service graph, and not that of a mesh.
     is_of_connector: Option<bool>,
     /// How series without names were read, and which labels they lack.
@@ -71,6 +72,11 @@ const IN_SIDECARS: &str = "Some calls failed at a limit, a timeout, a missing po
     `errors` of the called service at any load, on top of what its rules cause: lower them.";
 const PARTIAL: &str = "An answer has `warnings` or `isPartial`, so series may be missing and rates too low.";
 
+const PERIODS: &str =
+    "The series are from several periods. Rates are the mean of those, and the pods are those of the last.";
+
+const REPEATED: &str = "repeat an earlier one";
+
 const SUMMED: &str = "Some calls have series both with and without a pod, and these are added up. If the ones are sums of the others, \
     rates are twice too high: ask for one `job`.";
 
@@ -94,6 +100,8 @@ const CALLED: usize = 1;
 struct Edge {
     calls: f64,
     failed: f64,
+    /// The failures that are answers of a rate limit.
+    rejected: f64,
     /// The failures by the labels of the calls, and by a series of their own. The connector may have both.
     failures: [f64; 2],
     /// How many took at most so many nanoseconds.
@@ -113,13 +121,21 @@ struct Reading {
     measure: Measure,
 }
 
+impl Reading {
+    fn reporter(&self) -> &Party {
+        if self.end == CALLER { &self.from } else { &self.to }
+    }
+}
+
 enum Measure {
     Calls {
         failed: bool,
     },
+    /// Calls that a rate limit has turned away.
+    Rejections,
     /// Failures that another series counts as calls.
     Failures,
-    /// The same with a status that blames the request.
+    /// What adds nothing to those, such as failures with a status that blames the request.
     Answers,
     /// A bucket of a histogram, with its bound in nanoseconds.
     Bucket(u64),
@@ -132,25 +148,47 @@ impl Edge {
                 self.calls += value;
                 self.failures[0] += if failed { value } else { 0.0 };
             }
+            Measure::Rejections => {
+                self.calls += value;
+                self.rejected += value;
+            }
             Measure::Failures => self.failures[1] += value,
             Measure::Answers => {}
             Measure::Bucket(bound) => *self.buckets.entry(bound).or_default() += value,
         }
-        self.failed = self.failures[0].max(self.failures[1]);
+        self.failed = self.failures[0].max(self.failures[1]) + self.rejected;
     }
 }
 
 impl Metrics {
     /// Adds the series of a text.
     pub(super) fn read(&mut self, text: &str) -> Result<(), Refusal> {
-        let mut known = 0;
-        // What the caller `user` means depends on series that may come later.
-        if text.contains("\"user\"") && text.contains("server") && !self.has_user {
-            series::read(text, &mut |series| self.has_user |= series.label(&["server"]) == Some("user"))?;
+        let mut all = Vec::new();
+        let is_partial = series::read(text, &mut |series| all.push(series))?;
+        if all.iter().all(|series| reading(series, false).is_none()) {
+            let help = "query `istio_requests_total`, Linkerd's `response_total` or `traces_service_graph_request_total`, \
+                        and keep the labels of caller and called service";
+            return Err(Refusal::whole("no series says which service calls which", help));
         }
-        let is_partial = series::read(text, &mut |series| {
-            let reading = istio(&series).or_else(|| linkerd(&series)).or_else(|| connector(&series, self.has_user));
-            known += usize::from(reading.is_some());
+        self.notes.extend(is_partial.then_some(PARTIAL));
+        self.series.append(&mut all);
+        Ok(())
+    }
+
+    /// Makes edges of the series of all files.
+    fn add_all(&mut self) -> Result<(), Refusal> {
+        let mut all = std::mem::take(&mut self.series);
+        let has_user = all.iter().any(|series| series.label(&["server"]) == Some("user"));
+        let readings = Vec::from_iter(all.iter().map(|series| reading(series, has_user)));
+        // Files with other metrics, services or clusters may have other times, and still add up.
+        let mut kinds: OrderedMap<_, Vec<&mut Series>> = OrderedMap::new();
+        for (series, reading) in all.iter_mut().zip(&readings) {
+            let Some(reading) = reading else { continue };
+            let kind = (series.name.clone(), series.has("le"), reading.end, reading.reporter(), scrapes::site(series));
+            kinds.entry(kind).or_default().push(series);
+        }
+        self.notes.extend((kinds.into_values().map(periods::average).max() > Some(1)).then_some(PERIODS));
+        for (series, reading) in all.into_iter().zip(readings) {
             let reading = reading.ok_or_else(|| match series.label(&["direction"]) {
                 Some(_) if owner(&series, "").is_none() => "name no workload that serves requests, as in `deployment`",
                 Some("inbound") if !series.has("tls") && !series.has("client_id") => {
@@ -167,12 +205,6 @@ impl Metrics {
                 let name = host.unwrap_or(&series.name).to_owned();
                 *self.unused.entry(reason).or_default().entry(name).or_default() += 1;
             }
-        })?;
-        self.notes.extend(is_partial.then_some(PARTIAL));
-        if known == 0 {
-            let help = "query `istio_requests_total`, Linkerd's `response_total` or `traces_service_graph_request_total`, \
-                        and keep the labels of caller and called service";
-            return Err(Refusal::whole("no series says which service calls which", help));
         }
         if self.has_rates && self.has_counts {
             return Err(Refusal::whole("rates and counters are mixed", "query all series in the same way"));
@@ -187,6 +219,7 @@ impl Metrics {
             Value::Rate(rate) => (rate, None, NAMELESS_RATES),
             Value::Range { rate, counted } => (rate, counted, NAMELESS_RANGES),
             Value::TooFewSamples => return Err("have too few samples"),
+            Value::Repeated => return Err(REPEATED),
         };
         if !value.is_finite() || value < 0.0 {
             return Err("are negative or not a number");
@@ -199,7 +232,7 @@ impl Metrics {
         let is_rate = !matches!(series.value, Value::Count(_));
         let pod = series.label(&["exported_pod", "k8s_pod_name", "pod", "kubernetes_pod_name", "instance"]);
         if is_rate && self.scrapes.repeats(series, pod, reading) {
-            return Err("repeat an earlier one");
+            return Err(REPEATED);
         }
         if let Some(party) = [&reading.from, &reading.to].into_iter().find(|party| party.is_monitoring()) {
             self.monitoring.insert(party.service.clone());
@@ -213,9 +246,15 @@ impl Metrics {
         if series.label(&["response_code", "status_code"]) == Some("101") {
             return Err("count WebSockets, which last longer than requests");
         }
-        if matches!(series.label(&["response_flags"]), Some("RL" | "UAEX" | "NR")) {
+        if matches!(series.label(&["response_flags"]), Some("UAEX" | "NR")) {
             return Err("count requests that a proxy has turned away");
         }
+        let measure = match reading.measure {
+            Measure::Calls { .. } if is_rejected(series) => &Measure::Rejections,
+            // A rejection takes no time, so it tells nothing about the work.
+            Measure::Bucket(_) | Measure::Failures if is_rejected(series) => &Measure::Answers,
+            _ => &reading.measure,
+        };
         let flags = series.label(&["response_flags"]).unwrap_or_default();
         let is_of_sidecar = flags.split(',').any(|flag| matches!(flag, "UO" | "UH" | "UF" | "UT" | "DC" | "FI"));
         self.notes.extend((is_of_sidecar && value > 0.0).then_some(IN_SIDECARS));
@@ -224,8 +263,7 @@ impl Metrics {
         let is_of_end =
             matches!(series.label(&["reporter"]), Some("source" | "destination")) || series.has("direction");
         if let Some(pod) = pod.filter(|_| is_of_end && !series.has_ended) {
-            let reporter = if reading.end == CALLER { &reading.from } else { &reading.to };
-            self.pods.entry(reporter.clone()).or_default().insert(pod.to_owned());
+            self.pods.entry(reading.reporter().clone()).or_default().insert(pod.to_owned());
         }
         // Requests of gateways and load generators are those of clients.
         let caller = &reading.from.service;
@@ -242,13 +280,13 @@ impl Metrics {
         let is_queued = series.label(&["connection_type"]) == Some("messaging_system");
         let edges = if is_queued { &mut self.messages } else { &mut self.edges };
         let edge = &mut edges.entry((from, reading.to.clone())).or_default()[reading.end];
-        edge.record(&reading.measure, value);
+        edge.record(measure, value);
         let through = series.label(&["destination_service", "destination_service_name", "dst_service"]);
         edge.through = edge.through.take().or(through.map(str::to_owned));
         edge.is_queued = is_queued;
         if is_outside {
             let ends = self.counted.entry(reading.to.service.clone()).or_default();
-            ends[reading.end].record(&reading.measure, counted.unwrap_or(0.0));
+            ends[reading.end].record(measure, counted.unwrap_or(0.0));
             self.lacks_check |= counted.is_none();
         }
         self.scrapes.add_site(series);
@@ -292,6 +330,18 @@ impl Metrics {
     }
 }
 
+/// `has_user` says whether a service has the name that the connector gives to clients.
+fn reading(series: &Series, has_user: bool) -> Option<Reading> {
+    istio(series).or_else(|| linkerd(series)).or_else(|| connector(series, has_user))
+}
+
+/// Whether a series counts the answers of a rate limit: the status 429, `RESOURCE_EXHAUSTED` of gRPC, or Envoy's flag.
+fn is_rejected(series: &Series) -> bool {
+    series.label(&["response_code", "status_code"]).or(status_of_connector(series)) == Some("429")
+        || series.label(&["grpc_response_status", "grpc_status"]) == Some("8")
+        || series.label(&["response_flags"]) == Some("RL")
+}
+
 /// The bucket of a series whose bound has this unit in nanoseconds. `+Inf` becomes the greatest number.
 fn bucket(series: &Series, unit: f64) -> Option<Measure> {
     let bound: f64 = series.label(&["le"])?.parse().ok()?;
@@ -310,7 +360,7 @@ fn istio(series: &Series) -> Option<Reading> {
     let to = ["destination_canonical_service", "destination_app", "destination_workload", "destination_service_name"];
     // The code 0 means that no answer came. Those of gRPC are the ones that blame the server.
     let failed = series.label(&["response_code"]).is_some_and(|code| code.starts_with('5') || code == "0")
-        || matches!(series.label(&["grpc_response_status"]), Some("2" | "4" | "8" | "12" | "13" | "14" | "15"));
+        || matches!(series.label(&["grpc_response_status"]), Some("2" | "4" | "12" | "13" | "14" | "15"));
     let from = series.label(&["source_canonical_service", "source_app", "source_workload"]).unwrap_or(CLIENTS);
     let to = series.label(&to).filter(|to| !matches!(*to, "PassthroughCluster" | "BlackHoleCluster"))?;
     let namespace = ["destination_workload_namespace", "destination_service_namespace"];

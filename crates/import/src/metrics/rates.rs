@@ -1,25 +1,49 @@
 //! From the samples of a counter to its rate, in two ways: one for the scenario, and one to check it.
 
 /// A value at a time in seconds.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub(super) struct Sample {
     pub(super) time: f64,
     pub(super) value: f64,
 }
 
 /// A range of time, in seconds.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Window {
-    begin: f64,
-    end: f64,
+    pub(super) begin: f64,
+    pub(super) end: f64,
 }
 
+/// For so long Prometheus takes a sample to hold, and over so long most queries compute a `rate`.
+const LOOKBACK: f64 = 300.0;
+
 impl Window {
-    /// The range of a query. An answer does not state it, so it reaches from the first sample to the last.
-    pub(super) fn of(all: &[Vec<Sample>]) -> Option<Self> {
-        let times = || all.iter().flatten().map(|sample| sample.time);
-        let window = Self { begin: times().reduce(f64::min)?, end: times().reduce(f64::max)? };
-        all.iter().any(|samples| samples.len() > 1).then_some(window)
+    /// The range of a query, without the times in which no series lived. An answer does not state it, so it reaches from the
+    /// first sample to the last.
+    pub(super) fn of(all: &[Vec<Sample>]) -> Vec<Self> {
+        let lifetime = |samples: &Vec<Sample>| Some(Self { begin: samples.first()?.time, end: samples.last()?.time });
+        let mut lifetimes = Vec::from_iter(all.iter().filter_map(lifetime));
+        lifetimes.sort_by(|one, other| one.begin.total_cmp(&other.begin));
+        let mut windows = Vec::new();
+        lifetimes.into_iter().for_each(|lifetime| lifetime.join(&mut windows, LOOKBACK));
+        windows
+    }
+
+    /// The time for which the answer to an instant query stands.
+    pub(super) fn before(sample: &Sample) -> Self {
+        Self { begin: sample.time - LOOKBACK, end: sample.time }
+    }
+
+    /// Adds it to windows that begin no later. It extends the last one if less than `gap` lies between them.
+    pub(super) fn join(self, earlier: &mut Vec<Self>, gap: f64) {
+        match earlier.last_mut().filter(|last| self.begin < last.end + gap) {
+            Some(last) => last.end = last.end.max(self.end),
+            None => earlier.push(self),
+        }
+    }
+
+    pub(super) fn length(self) -> f64 {
+        self.end - self.begin
     }
 
     /// The same without the first and the last round of scrapes, in which only some targets have a sample.
@@ -53,7 +77,7 @@ impl Window {
         let since_zero = first.value / slope;
         let before = extension(since_zero.min(first.time - self.begin));
         let after = extension(self.end - last.time);
-        Some(slope * (before + sampled + after) / (self.end - self.begin))
+        Some(slope * (before + sampled + after) / self.length())
     }
 
     /// The rate of what was counted from scrape to scrape within the window. Nothing is extrapolated.
@@ -64,6 +88,6 @@ impl Window {
             let inside = later.time.min(self.end) - earlier.time.max(self.begin);
             counted += added * inside.max(0.0) / (later.time - earlier.time);
         }
-        counted / (self.end - self.begin)
+        counted / self.length()
     }
 }

@@ -6,7 +6,6 @@ use super::Reading;
 use super::parties::Party;
 use super::series::Series;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use std::collections::BTreeMap;
 
 /// The labels that tell the servers of a pair apart, and those that tell the ways to one pod apart.
 const OF_SERVERS: [&str; 3] = ["prometheus_replica", "replica", "__replica__"];
@@ -29,8 +28,6 @@ const OF_SITES: [&str; 9] = [
 pub(super) struct Scrapes {
     /// The values of each of these labels.
     sites: OrderedMap<&'static str, OrderedSet<String>>,
-    /// The names and labels of all series so far.
-    seen: OrderedSet<(String, BTreeMap<String, String>)>,
     /// The values of the labels of the scrape that came first. It has all statuses and buckets.
     first: OrderedMap<Counter, Vec<String>>,
 }
@@ -43,6 +40,11 @@ struct Counter {
     site: Vec<String>,
     /// The pod that replaces one of a StatefulSet has its name and another address.
     has_ended: bool,
+    period: usize,
+}
+
+pub(super) fn site(series: &Series) -> Vec<String> {
+    OF_SITES.iter().filter_map(|label| series.label(&[label])).map(str::to_owned).collect()
 }
 
 impl Scrapes {
@@ -51,14 +53,14 @@ impl Scrapes {
         let counter = Counter {
             calls: (series.name.clone(), series.has("le"), reading.from.clone(), reading.to.clone(), reading.end),
             pod: pod.map(str::to_owned),
-            site: OF_SITES.iter().filter_map(|label| series.label(&[label])).map(str::to_owned).collect(),
+            site: site(series),
             has_ended: series.has_ended,
+            period: series.period,
         };
         // Without a pod, two jobs may have different ones.
         let labels = OF_SERVERS.iter().chain(OF_TARGETS.iter().filter(|_| pod.is_some()));
         let scrape: Vec<String> = labels.map(|label| series.label(&[label]).unwrap_or_default().to_owned()).collect();
         *self.first.entry(counter).or_insert_with(|| scrape.clone()) != scrape
-            || !self.seen.insert((series.name.clone(), series.labels.clone()))
     }
 
     /// Remembers where a series is from.

@@ -9,6 +9,7 @@ use serde::de::IgnoredAny;
 use std::collections::BTreeMap;
 
 /// One series with its value.
+#[derive(Debug, Default)]
 pub(super) struct Series {
     /// Empty for the result of a function such as `rate`.
     pub(super) name: String,
@@ -16,21 +17,26 @@ pub(super) struct Series {
     pub(super) value: Value,
     /// Whether it ends before the others do, as that of a pod which was replaced.
     pub(super) has_ended: bool,
+    /// The time that its answer is about.
+    pub(super) window: Option<Window>,
+    pub(super) samples: Vec<Sample>,
+    /// The number of its period, among the series of its kind.
+    pub(super) period: usize,
 }
 
 /// What the samples of a series amount to.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) enum Value {
     /// A counter at one moment. It counts from a start that is not known.
     Count(f64),
     /// A rate that Prometheus has computed.
     Rate(f64),
     /// A counter over a range of time. `counted` is its rate once more, computed in another way.
-    Range {
-        rate: f64,
-        counted: Option<f64>,
-    },
+    Range { rate: f64, counted: Option<f64> },
+    #[default]
     TooFewSamples,
+    /// An earlier series has the same labels and covers its time.
+    Repeated,
 }
 
 /// Whole numbers without a name that reach this size are taken for counts. Real rates have fractions.
@@ -90,7 +96,7 @@ fn exposed(line: &str) -> Option<Series> {
         rest = &rest[1..];
     }
     let value = rest.split_whitespace().next()?.parse().ok()?;
-    Some(Series { name: line[..end].to_owned(), labels, value: Value::Count(value), has_ended: false })
+    Some(Series { name: line[..end].to_owned(), labels, value: Value::Count(value), ..Series::default() })
 }
 
 /// How long a text is up to its closing quote.
@@ -146,27 +152,33 @@ impl Queried<'_> {
 /// Reads the series of one answer. They share its range of time.
 fn queried(answer: Vec<Queried<'_>>, take: &mut dyn FnMut(Series)) -> Result<(), Refusal> {
     let all: Vec<Vec<Sample>> = answer.iter().map(Queried::samples).collect();
-    let window = Window::of(&all);
-    let inner = window.and_then(|window| window.inner(&all));
+    let is_range = all.iter().any(|samples| samples.len() > 1);
+    let windows = Vec::from_iter(Window::of(&all).into_iter().map(|window| (window, window.inner(&all))));
     let nameless = answer.iter().zip(&all).filter(|(series, _)| !series.metric.contains_key("__name__"));
     let nameless: Vec<&[Sample]> = nameless.map(|(_, samples)| &samples[..]).collect();
     let are_rates = !are_counters(&nameless)?;
     let steps: OrderedSet<u64> = nameless.into_iter().flatten().map(|sample| sample.time.to_bits()).collect();
-    for (mut series, samples) in answer.into_iter().zip(&all) {
+    for (mut series, samples) in answer.into_iter().zip(all) {
         let name = series.metric.remove("__name__").unwrap_or_default();
+        let own = samples.first().and_then(|first| windows.iter().find(|(window, _)| first.time <= window.end));
+        let range = own.map(|(window, _)| *window).filter(|window| is_range && window.length() > 0.0);
+        let inner = own.and_then(|(_, inner)| *inner);
         let value = if name.is_empty() && are_rates {
             // At a step where a series has no value, it had no requests.
-            let steps = if window.is_some() { steps.len() } else { 1 };
+            let is_within = |window: Window, step: u64| (window.begin..=window.end).contains(&f64::from_bits(step));
+            let steps = range.map_or(1, |window| steps.iter().filter(|step| is_within(window, **step)).count());
             let sum = samples.iter().map(|sample| sample.value).reduce(|sum, rate| sum + rate);
             sum.map(|sum| Value::Rate(sum / steps as f64))
-        } else if let Some(window) = window {
-            let counted = inner.map(|inner| inner.counted_rate(samples));
-            window.rate(samples).map(|rate| Value::Range { rate, counted })
+        } else if is_range {
+            let counted = inner.map(|inner| inner.counted_rate(&samples));
+            range.and_then(|window| window.rate(&samples)).map(|rate| Value::Range { rate, counted })
         } else {
             samples.first().map(|sample| Value::Count(sample.value))
         };
-        let has_ended = inner.is_some_and(|inner| inner.outlasts(samples));
-        take(Series { name, labels: series.metric, value: value.unwrap_or(Value::TooFewSamples), has_ended });
+        let has_ended = inner.is_some_and(|inner| inner.outlasts(&samples));
+        let window = range.or(samples.first().filter(|_| value.is_some()).map(Window::before));
+        let value = value.unwrap_or_default();
+        take(Series { name, labels: series.metric, value, has_ended, window, samples, period: 0 });
     }
     Ok(())
 }

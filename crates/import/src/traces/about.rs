@@ -1,7 +1,8 @@
 //! What the reader should know about a recording as a whole.
 
-use super::graph::{ENOUGH, asked, inner_rate, recorded};
+use super::graph::{ENOUGH, asked};
 use super::peers::Peer;
+use super::periods::Periods;
 use super::tally::{Kind, Tally};
 use super::visits::{Caller, To, Visit};
 use super::work::ENOUGH_TO_FAIL;
@@ -16,8 +17,13 @@ use faultlab_core::engine::{Share, Span};
 const FAR: u64 = 10_000_000;
 
 /// Where the numbers are from, and what is uncertain.
-pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &OrderedSet<Name>) -> Vec<String> {
-    let (time, requests) = recorded(visits);
+pub(super) fn recording(
+    recording: &Recording,
+    visits: &[Visit],
+    periods: &Periods,
+    silent: &OrderedSet<Name>,
+) -> Vec<String> {
+    let (time, requests) = (periods.time(), periods.requests);
     let mut about = vec![format!(
         "{} of {}{}. Times are what a service took by itself, without its calls.",
         count(recording.spans.len() as u64, "span"),
@@ -25,14 +31,17 @@ pub(super) fn recording(recording: &Recording, visits: &[Visit], silent: &Ordere
         if requests > 1 { format!(" in {}", length(time.as_nanos())) } else { String::new() }
     )];
     let is_stretched =
-        inner_rate(visits).is_some_and(|rate| rate * time.as_nanos() as f64 / 1e9 > 1.5 * requests as f64);
-    let stretched = "A few requests lie long before or after the others, and make the rate too low. Export one period without gaps.";
+        periods.inner_rate().is_some_and(|rate| rate * time.as_nanos() as f64 / 1e9 > 1.5 * requests as f64);
+    let stretched =
+        "A few requests lie long before or after the others, and make the rate too low. Export without them.";
     about.extend(is_stretched.then(|| stretched.to_owned()));
+    let several = || format!("They are from {} periods, and the rate is the mean of those.", periods.count());
+    about.extend((periods.count() > 1).then(several));
     about.extend(sampling(&recording.sampled));
     about.extend(recording.notes.iter().cloned());
     let name = |service: &Name| recording.names.get(*service);
     let title = "The requests to these cover less than half of that time, so they come too seldom here. Export one period for all";
-    about.extend(listing(title, seen_briefly(visits, time).iter().map(name)));
+    about.extend(listing(title, seen_briefly(visits, periods).iter().map(name)));
     let title = "These go on working after they have answered, and here their callers wait for that too";
     about.extend(listing(title, working_on(visits).iter().map(name)));
     let batches = recording.spans.iter().filter(|span| span.is_batch && span.side == Side::Consumer && !span.is_poll);
@@ -127,7 +136,7 @@ pub(super) fn rare_failures(
     peers: &OrderedMap<Name, Peer>,
     silent: &OrderedSet<Name>,
 ) -> Option<String> {
-    let counts = tallies.values().map(|tally| (tally.failed_alone(), tally.visits));
+    let counts = tallies.values().map(|tally| (tally.failed_alone(), tally.admitted()));
     // The refused calls of a service with spans count among its requests.
     let parts = silent.iter().flat_map(|name| peers[name].parts());
     let counts = counts.chain(parts.map(|part| (part.failed, part.calls)));
@@ -148,12 +157,18 @@ fn sampling(kept: &OrderedSet<u64>) -> Option<String> {
 }
 
 /// The services with many requests of clients that all lie in a small part of the time, as in an export with a limit.
-fn seen_briefly(visits: &[Visit], time: Span) -> Vec<Name> {
+fn seen_briefly(visits: &[Visit], periods: &Periods) -> Vec<Name> {
     let mut begins: OrderedMap<Name, Vec<u64>> = OrderedMap::new();
     asked(visits).for_each(|visit| begins.entry(visit.service).or_default().push(visit.begin));
-    let is_brief =
-        |all: &[u64]| all.len() as u64 >= 2 * ENOUGH && quantile(all, 100) - quantile(all, 0) < time.as_nanos() / 2;
-    begins.iter().filter(|(_, all)| begins.len() > 1 && is_brief(all)).map(|(service, _)| *service).collect()
+    let is_brief = |service: Name, all: &[u64]| {
+        let recorded = periods.time().as_nanos() as f64 / periods.weight(service);
+        all.len() as u64 >= 2 * ENOUGH && quantile(all, 100) - quantile(all, 0) < recorded as u64 / 2
+    };
+    begins
+        .iter()
+        .filter(|(service, all)| begins.len() > 1 && is_brief(**service, all))
+        .map(|(service, _)| *service)
+        .collect()
 }
 
 /// The services whose spans often last far longer than their callers wait.

@@ -2,11 +2,12 @@
 
 use super::operations::{Operations, operations};
 use super::peers::{Peer, peers};
-use super::tally::{Kind, tallies};
+use super::periods::Periods;
+use super::tally::{Kind, Tally, tallies};
 use super::visits::{Caller, To, Visit, visits};
 use super::work;
 use super::{Name, Recording, about, notes, quantile, variants};
-use crate::graph::{Call, Endpoint, Graph, Pace, Service, Target, Way};
+use crate::graph::{Call, Endpoint, Graph, Pace, Rejections, Service, Target, Way};
 use crate::names::{distinct, valid};
 use crate::numbers::length;
 use crate::{Recorded, Refusal};
@@ -55,7 +56,8 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     let places: OrderedMap<Name, usize> = known.iter().enumerate().map(|(place, name)| (*name, place)).collect();
     let target = |(service, endpoint): Kind| Target { service: places[&service], endpoint };
     let written = distinct(known.iter().map(|name| valid(names.get(*name), "service")));
-    let instances = instances(&visits);
+    let periods = Periods::of(&visits);
+    let instances = instances(&visits, &periods);
     let mut graph = Graph { has_times: true, hop: Some(hop), ..Graph::default() };
     for (name, written) in known.iter().zip(written) {
         let known_as = names.get(*name).to_owned();
@@ -91,6 +93,9 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
             notes.extend(peers[name].parts().filter_map(|part| notes::other_mean(&part.lengths)));
         }
         service.notes = notes.into_iter().collect();
+        if let Some(rejections) = rejections(*name, &tallies, peers.get(name), periods.requests) {
+            service.set_rejections(rejections);
+        }
         graph.services.push(service);
     }
     for visit in asked(&visits) {
@@ -98,14 +103,19 @@ pub(crate) fn graph(mut recording: Recording) -> Result<Graph, Refusal> {
     }
     feed_consumers(&mut graph, &visits, &operations, target);
     hurry_optional_messages(&mut graph, hop);
-    graph.pace = pace(&visits);
+    for (to, requests) in graph.asked.iter_mut() {
+        *requests = (*requests as f64 * periods.weight(known[to.service])).round() as u64;
+    }
+    let weight = graph.asked.values().sum::<u64>() as f64 / periods.requests.max(1) as f64;
+    graph.pace = pace(&periods, weight);
     // A service does not see the way from its clients, so the recorded times lack it. Spans of clients are a sign that it counts.
     graph.clients_are_near = recording.outside.is_empty();
     let way = if graph.clients_are_near { 0 } else { 2 * hop.as_nanos() };
     // The scenario is made of the parts of requests, and checked against whole ones. Without calls, both are the same.
-    graph.recorded = asked(&visits).any(|visit| !visit.calls.is_empty()).then(|| seen(&visits, way));
+    let rate = periods.inner_rate().map(|rate| rate * weight);
+    graph.recorded = asked(&visits).any(|visit| !visit.calls.is_empty()).then(|| seen(&visits, rate, way));
     let silent = peers.keys().copied().filter(|name| !instances.contains_key(name)).collect();
-    graph.about = about::recording(&recording, &visits, &silent);
+    graph.about = about::recording(&recording, &visits, &periods, &silent);
     graph.about.extend(about::far_away(&gaps, hop, names));
     graph.about.extend(about::counted_twice(&visits, &peers, names));
     graph.about.extend(about::rare_failures(&tallies, &peers, &silent));
@@ -120,13 +130,29 @@ fn set_work(service: &mut Service, peer: &Peer, hop: Span) {
     service.work = works.next().unwrap_or_default();
 }
 
-/// For each service that has spans, how many instances they name.
-fn instances(visits: &[Visit]) -> OrderedMap<Name, u64> {
-    let mut seen: OrderedMap<Name, OrderedSet<Name>> = OrderedMap::new();
+/// For each service that has spans, the most instances that they name in one period.
+fn instances(visits: &[Visit], periods: &Periods) -> OrderedMap<Name, u64> {
+    let mut seen: OrderedMap<(Name, usize), OrderedSet<Name>> = OrderedMap::new();
     for visit in visits {
-        seen.entry(visit.service).or_default().extend(visit.instance);
+        seen.entry((visit.service, periods.index(visit))).or_default().extend(visit.instance);
     }
-    seen.into_iter().map(|(service, instances)| (service, instances.len() as u64)).collect()
+    let mut most = OrderedMap::new();
+    for ((service, _), instances) in seen {
+        let count = most.entry(service).or_insert(0);
+        *count = (instances.len() as u64).max(*count);
+    }
+    most
+}
+
+/// What the rate limit of a service has rejected, while clients made so many requests.
+fn rejections(service: Name, tallies: &OrderedMap<Kind, Tally>, peer: Option<&Peer>, asked: u64) -> Option<Rejections> {
+    let (mut all, mut rejected) = peer.map_or((0, 0), |peer| (peer.all.calls + peer.rejected, peer.rejected));
+    for (_, tally) in tallies.range((service, None)..).take_while(|(kind, _)| kind.0 == service) {
+        all += tally.visits;
+        rejected += tally.rejected;
+    }
+    let share = rejected as f64 / all as f64;
+    (rejected > 0 && all >= work::ENOUGH_TO_FAIL).then(|| Rejections { requests: all as f64 / asked as f64, share })
 }
 
 /// How long a message travels: half of what callers waited longer than the called service worked, for the service where that is least.
@@ -135,8 +161,8 @@ fn hop(gaps: &OrderedMap<Name, u64>, peers: &OrderedMap<Name, Peer>) -> Span {
     let least = gaps.values().copied().min().unwrap_or(0);
     // The way is taken off the time of a store, so it must be a small part of that. A gap may be due to sidecars, which calls of
     // stores do not pay for.
-    let quickest =
-        peers.values().flat_map(Peer::parts).map(|part| quantile(&part.lengths, 50) / 10).min().unwrap_or(u64::MAX);
+    let parts = peers.values().flat_map(Peer::parts).filter(|part| part.calls > 0);
+    let quickest = parts.map(|part| quantile(&part.lengths, 50) / 10).min().unwrap_or(u64::MAX);
     length(least.min(quickest) / 2)
 }
 
@@ -187,42 +213,23 @@ pub(super) fn asked(visits: &[Visit]) -> impl Iterator<Item = &Visit> {
 }
 
 /// What clients saw, whose requests travelled for `way` nanoseconds.
-fn seen(visits: &[Visit], way: u64) -> Recorded {
+fn seen(visits: &[Visit], rate: Option<f64>, way: u64) -> Recorded {
     let requests = asked(visits).count() as u64;
     let lengths: Vec<u64> = asked(visits).filter(|visit| !visit.failed).map(|visit| visit.length + way).collect();
     let quantile = |percent| (!lengths.is_empty()).then(|| Span::from_nanos(quantile(&lengths, percent)));
     Recorded {
         requests: Some(requests),
-        rate: inner_rate(visits),
+        rate,
         errors: 1.0 - lengths.len() as f64 / requests.max(1) as f64,
         p50: quantile(50),
         p99: quantile(99),
     }
 }
 
-/// The rate without the first and the last twentieth of the requests. The scenario's rate rests on the times of the very
-/// first and last, so one stray trace can spoil it.
-pub(super) fn inner_rate(visits: &[Visit]) -> Option<f64> {
-    let mut begins: Vec<u64> = asked(visits).map(|visit| visit.begin).filter(|begin| *begin > 0).collect();
-    begins.sort_unstable();
-    let margin = begins.len() / 20;
-    let inner = &begins[margin..begins.len() - margin];
-    let nanos = inner.last()? - inner.first()?;
-    (margin > 0 && nanos > 0).then(|| (inner.len() - 1) as f64 * 1e9 / nanos as f64)
-}
-
-/// How long requests came, and how many there were.
-pub(super) fn recorded(visits: &[Visit]) -> (Span, u64) {
-    let begins = || asked(visits).map(|visit| visit.begin).filter(|begin| *begin > 0);
-    let length = begins().max().unwrap_or(0) - begins().min().unwrap_or(0);
-    (Span::from_nanos(length), asked(visits).count() as u64)
-}
-
-fn pace(visits: &[Visit]) -> Pace {
-    let (time, requests) = recorded(visits);
-    let gaps = u128::from(requests.saturating_sub(1)) * 1_000_000_000_000;
-    let per_thousand_seconds =
-        gaps.checked_div(u128::from(time.as_nanos())).unwrap_or(0).min(u128::from(u64::MAX)) as u64;
+/// Each recorded request stands for `weight` on average.
+fn pace(periods: &Periods, weight: f64) -> Pace {
+    let (time, requests) = (periods.time(), periods.requests);
+    let per_thousand_seconds = (periods.per_thousand_seconds() as f64 * weight) as u64;
     if requests >= ENOUGH && per_thousand_seconds >= OFTEN || requests >= MANY && per_thousand_seconds >= 990 {
         let note = "As recorded. If only a sample of the requests is traced, there are more.".to_owned();
         return Pace { per_thousand_seconds, is_guess: false, note };

@@ -73,7 +73,7 @@ pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal>
     json::each(text, |Many(objects): Many<Object<'_>>| {
         objects.into_iter().for_each(|object| take(object, &BTreeMap::new(), recording));
     })?;
-    recording.check_times(text, "microseconds")
+    recording.end_file(text, "microseconds")
 }
 
 fn take(object: Object<'_>, processes: &BTreeMap<String, Process<'_>>, recording: &mut Recording) {

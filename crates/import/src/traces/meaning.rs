@@ -83,16 +83,25 @@ impl Tags<'_> {
         causes.any(|cause| texts.iter().any(|text| cause.contains(text)))
     }
 
-    /// Whether the answer says that the request is wrong, as "not found" does. Tracers mark that as an error too.
-    pub(super) fn blames_request(&self) -> bool {
-        // Some tracers have the code of gRPC only in a message: `NOT_FOUND: no cart`, or `rpc error: code = NotFound desc = …`.
+    /// Whether its code of gRPC is one of these, which are numbers or names in lower case.
+    fn has_grpc_code(&self, codes: &str) -> bool {
+        // Some tracers have it only in a message: `NOT_FOUND: no cart`, or `rpc error: code = NotFound desc = …`.
         let cause = self.first(CAUSES).unwrap_or_default();
         let in_message = cause.trim_start_matches("rpc error: code = ").split([':', ' ']).next();
         // Node.js calls a broken connection `aborted`.
         let code = self.first(GRPC_STATUS).or(in_message.filter(|code| code.starts_with(char::is_uppercase)));
+        code.is_some_and(|code| words::is(&code.replace('_', "").to_lowercase(), codes))
+    }
+
+    /// Whether the answer says that the request is wrong, as "not found" does. Tracers mark that as an error too.
+    pub(super) fn blames_request(&self) -> bool {
         self.status().is_some_and(|status| (400..500).contains(&status) && ![408, 429, 499].contains(&status))
-            || code.is_some_and(|code| words::is(&code.replace('_', "").to_lowercase(), GRPC_ANSWERS))
+            || self.has_grpc_code(GRPC_ANSWERS)
             || self.has_cause(ANSWERS)
+    }
+
+    pub(super) fn is_rejected(&self) -> bool {
+        self.status() == Some(429) || self.has_grpc_code("8 resourceexhausted")
     }
 
     /// Whether the work ended because nobody waited for it any more. That is no failure of the service that did it.

@@ -7,7 +7,8 @@
 //!    `siblings` nests two spans of one call.
 //! 3. `visits` puts the others together to requests: what one service did for one caller, and which calls it made meanwhile.
 //! 4. `variants` splits operations and `operations` joins them to endpoints, both by their `profile`. `peers` does that
-//!    for stores. `retries` finds the attempts of a call, and `tally` counts and measures.
+//!    for stores. `retries` finds the attempts of a call, and `tally` counts and measures. `periods` finds when
+//!    requests were recorded.
 //! 5. `work` and `graph` make services of it, and `notes` and `about` say what is uncertain.
 
 mod about;
@@ -22,6 +23,7 @@ mod operations;
 pub(super) mod otlp;
 mod parties;
 mod peers;
+mod periods;
 mod polls;
 mod profile;
 mod queries;
@@ -122,6 +124,8 @@ pub(super) struct Span {
     /// Whether its answer says that the request is wrong.
     blames_request: bool,
     is_cancelled: bool,
+    /// Whether its answer is that of a rate limit.
+    is_rejected: bool,
     /// Whether it was answered, if its status tells.
     is_answered: Option<bool>,
     calls_store: bool,
@@ -141,6 +145,7 @@ pub(super) struct Span {
     follows: bool,
     /// The trace and the identifier of the span that sent its message or its request, if that is not its parent.
     link: Option<(u128, u128)>,
+    file: u32,
 }
 
 /// All spans of all files.
@@ -163,6 +168,8 @@ pub(super) struct Recording {
     outside: OrderedSet<(u128, u128)>,
     /// The services whose spans say that they are proxies.
     proxies: OrderedSet<Name>,
+    /// How many files have been read.
+    files: u32,
     /// The first time of the present file that cannot be read.
     unreadable: Option<String>,
 }
@@ -190,7 +197,8 @@ impl Recording {
     }
 
     /// Refuses the text that was just read if a time in it cannot be read. `unit` is that of its notation.
-    fn check_times(&mut self, text: &str, unit: &str) -> Result<(), Refusal> {
+    fn end_file(&mut self, text: &str, unit: &str) -> Result<(), Refusal> {
+        self.files += 1;
         let Some(word) = self.unreadable.take() else { return Ok(()) };
         let at = [format!("\"{word}\""), format!(":{word}"), format!(": {word}")]
             .iter()
@@ -230,6 +238,8 @@ impl Recording {
                 is_probe: side != Side::Client && tags.is_of_probe(operation),
                 blames_request: tags.blames_request(),
                 is_cancelled: tags.is_cancelled(),
+                is_rejected: span.failed && tags.is_rejected(),
+                file: self.files,
                 is_answered: tags.is_answered(),
                 peer: span.peer.filter(|_| side != Side::Consumer),
                 port: tags.port(),

@@ -99,7 +99,7 @@ fn lost_calls(tally: &Tally) -> Option<String> {
     let failed = tally.failed_alone();
     let have_calls =
         tally.turns.values().any(|calls| (calls.count - calls.in_successes) * 2 > tally.failures.len() as u64);
-    let errors = errors(failed, tally.visits);
+    let errors = errors(failed, tally.admitted());
     (have_calls && errors > ALWAYS / 100 * 3).then(|| note_of_lost_calls(errors))
 }
 

@@ -97,7 +97,7 @@ struct Link<'t> {
 /// Adds the spans of a text.
 pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
     json::each(text, |mut document: Document<'_>| take(&mut document, recording))?;
-    recording.check_times(text, "nanoseconds")
+    recording.end_file(text, "nanoseconds")
 }
 
 fn take(document: &mut Document<'_>, recording: &mut Recording) {

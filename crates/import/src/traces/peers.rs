@@ -30,7 +30,9 @@ type Query = (Name, Name, Name, Option<u32>);
 
 #[derive(Debug, Default)]
 pub(super) struct Peer {
+    /// Its calls without the `rejected` ones, which tell neither its time nor its errors.
     pub(super) all: Answers,
+    pub(super) rejected: u64,
     /// Their names and their calls, the most frequent first. There are none if all calls are alike.
     pub(super) endpoints: Vec<(String, Answers)>,
     places: OrderedMap<Query, usize>,
@@ -71,10 +73,16 @@ impl Peer {
 /// All things that were called and left no span. Those that have spans of other calls get no endpoints here.
 pub(super) fn peers(visits: &[Visit], names: &Names) -> OrderedMap<Name, Peer> {
     let mut called: OrderedMap<Name, OrderedMap<Query, Answers>> = OrderedMap::new();
+    let mut rejected: OrderedMap<Name, u64> = OrderedMap::new();
     for (visit, call) in visits.iter().flat_map(|visit| visit.calls.iter().map(move |call| (visit, call))) {
         if let To::Peer(name) = call.to {
             let query = (visit.service, visit.operation, call.operation, call.request);
-            let answers = called.entry(name).or_default().entry(query).or_default();
+            let queries = called.entry(name).or_default();
+            if call.is_rejected {
+                *rejected.entry(name).or_default() += 1;
+                continue;
+            }
+            let answers = queries.entry(query).or_default();
             answers.calls += 1;
             answers.failed += u64::from(call.failed);
             answers.lengths.push(call.end - call.begin);
@@ -82,7 +90,7 @@ pub(super) fn peers(visits: &[Visit], names: &Names) -> OrderedMap<Name, Peer> {
     }
     let traced: OrderedSet<Name> = visits.iter().map(|visit| visit.service).collect();
     let peer = |(name, exact): (Name, OrderedMap<Query, Answers>)| {
-        let mut peer = Peer::default();
+        let mut peer = Peer { rejected: rejected.get(&name).copied().unwrap_or(0), ..Peer::default() };
         // Statements with their values in them are all rare, so those count together.
         let mut queries: OrderedMap<Query, Answers> = OrderedMap::new();
         for ((service, operation, span, request), answers) in exact {

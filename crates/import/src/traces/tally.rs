@@ -29,6 +29,8 @@ pub(super) struct Turn {
 #[derive(Debug, Default)]
 pub(super) struct Tally {
     pub(super) visits: u64,
+    /// How many of them a rate limit has failed.
+    pub(super) rejected: u64,
     /// For each visit that failed, the turns that failed in it.
     pub(super) failures: Vec<Vec<Turn>>,
     /// How long each worked by itself: those that succeeded, and the others.
@@ -106,8 +108,9 @@ struct Whole {
 
 impl Tally {
     fn add(&mut self, visit: &Visit, calls: &[Attempts<'_>], hop: u64, kind: impl Fn(&Made) -> Kind) {
-        let alone = alone(visit, calls, hop, &kind);
-        if visit.failed { &mut self.alone_failing } else { &mut self.alone }.push(alone);
+        let alone = (!visit.is_rejected).then(|| alone(visit, calls, hop, &kind));
+        if visit.failed { &mut self.alone_failing } else { &mut self.alone }.extend(alone);
+        self.rejected += u64::from(visit.is_rejected);
         let calls = turns(calls, kind);
         let mut at_once = OrderedSet::new();
         let mut made: OrderedMap<Turn, (u64, bool)> = OrderedMap::new();
@@ -148,9 +151,14 @@ impl Tally {
         self.visits - self.failures.len() as u64
     }
 
-    /// How many failed although all calls that they need succeeded.
+    pub(super) fn admitted(&self) -> u64 {
+        self.visits - self.rejected
+    }
+
+    /// How many were admitted, and failed although all calls that they need succeeded.
     pub(super) fn failed_alone(&self) -> u64 {
         self.failures.iter().filter(|turns| turns.iter().all(|turn| self.turns[turn].is_optional())).count() as u64
+            - self.rejected
     }
 
     /// How long visits worked by themselves. One that fails may have done less.
@@ -160,7 +168,7 @@ impl Tally {
 
     /// The same on average, of those that failed too.
     pub(super) fn mean_time(&self) -> f64 {
-        self.alone.iter().chain(&self.alone_failing).map(|time| *time as f64).sum::<f64>() / self.visits as f64
+        self.alone.iter().chain(&self.alone_failing).map(|time| *time as f64).sum::<f64>() / self.admitted() as f64
     }
 
     /// The turns in stages: those of a stage were made at once in most visits, and one stage followed the other.

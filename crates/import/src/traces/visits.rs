@@ -27,6 +27,9 @@ pub(super) struct Visit {
     pub(super) length: u64,
     /// Whether it failed, as it or its caller says.
     pub(super) failed: bool,
+    /// Whether a rate limit of its own service has failed it.
+    pub(super) is_rejected: bool,
+    pub(super) file: u32,
     /// Whether its caller gave up or was told that the request is wrong, so that it does not show which calls it needs.
     pub(super) is_abandoned: bool,
     /// Who waited for it.
@@ -62,6 +65,8 @@ pub(super) struct Made {
     /// How long the other end worked, if both ends have spans.
     pub(super) served: Option<u64>,
     pub(super) failed: bool,
+    /// Whether it calls a peer, whose rate limit has failed it.
+    pub(super) is_rejected: bool,
     /// The name of its span, if it calls a peer.
     pub(super) operation: Name,
     /// A number for what it asked, if its span says.
@@ -82,6 +87,7 @@ impl Made {
             end,
             served: None,
             failed,
+            is_rejected: false,
             operation: 0,
             request: None,
             timed_out: false,
@@ -282,6 +288,8 @@ impl<'r> Tree<'r> {
                 begin: span.begin,
                 length: span.length,
                 failed: span.failed,
+                is_rejected: span.is_rejected,
+                file: span.file,
                 is_abandoned: span.is_cancelled || span.blames_request,
                 caller,
                 parent: self.parent(place).map(|(parent, _)| self.visits[parent as usize] as usize),
@@ -392,6 +400,7 @@ impl<'r> Tree<'r> {
                     made(visit, span, client, is_own, visits[visit].caller, &visits[caller])
                 };
                 visits[visit].failed |= made.failed && !made.timed_out;
+                visits[visit].is_rejected |= is_own && client.failed && client.is_rejected && !made.is_queued;
                 visits[visit].is_abandoned |= made.timed_out || client.is_cancelled || visits[caller].is_abandoned;
                 if !redeliveries.contains(&visit) {
                     visits[caller].calls.push(made);
@@ -410,6 +419,7 @@ impl<'r> Tree<'r> {
                         request: span.request,
                         is_queued,
                         is_detached: is_queued,
+                        is_rejected: failed && span.is_rejected,
                         timed_out: failed && span.is_answered == Some(false),
                         ..Made::new(To::Peer(peer), whole, failed)
                     };
@@ -421,6 +431,8 @@ impl<'r> Tree<'r> {
         for visit in visits {
             visit.calls.order_by_key(|call| (call.begin, call.end));
             undo_rounding(&mut visit.calls);
+            // A request may only pass on the answer to one of its calls.
+            visit.is_rejected &= visit.failed && visit.calls.iter().all(|call| !call.failed);
         }
     }
 }

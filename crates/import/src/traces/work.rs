@@ -80,7 +80,7 @@ pub(super) fn of_visits(tally: &Tally, unseen: Option<&Answers>, target: impl Fn
         turns.retain(|stage| !choice.contains(&stage[0]));
     }
     let (unseen_calls, unseen_failures) = unseen.map_or((0, 0), |peer| (peer.calls, peer.failed));
-    let errors = errors(tally.failed_alone() + unseen_failures, tally.visits + unseen_calls);
+    let errors = errors(tally.failed_alone() + unseen_failures, tally.admitted() + unseen_calls);
     Work { time: Some(takes(tally.times())), errors, stages }
 }
 

@@ -67,7 +67,7 @@ struct Annotation<'t> {
 /// Adds the spans of a text.
 pub(crate) fn read(text: &str, recording: &mut Recording) -> Result<(), Refusal> {
     json::each(text, |Many(spans): Many<Written<'_>>| spans.into_iter().for_each(|span| take(span, recording)))?;
-    recording.check_times(text, "microseconds")
+    recording.end_file(text, "microseconds")
 }
 
 fn take(mut span: Written<'_>, recording: &mut Recording) {
