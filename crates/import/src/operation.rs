@@ -2,10 +2,10 @@
 
 use super::numbers::clamped;
 use super::policy::Limit;
-use super::write::{concise, value};
+use super::write::{concise, table, value};
 use faultlab_architecture::brief::Brief;
 use faultlab_core::engine::Span;
-use toml::Value;
+use toml::Table;
 
 pub(super) use faultlab_architecture::operations::{Probe, Ramp, Scale, Shutdown};
 pub(super) use faultlab_architecture::rollout::*;
@@ -54,7 +54,7 @@ impl Operation {
     }
 
     /// The settings of a service with so many instances.
-    pub(super) fn written(&self, instances: u64) -> Vec<(&'static str, Value)> {
+    pub(super) fn written(&self, instances: u64) -> Table {
         let weights = Vec::from_iter(self.weights.iter().take(instances as usize).copied().map(clamped));
         let instances = clamped(instances);
         // A pod is killed at the end of its grace period, even in its hook.
@@ -72,7 +72,7 @@ impl Operation {
             ..scale
         });
         let cores = if self.has_no_limit { "cores" } else { "cpu_limit" };
-        let fields = [
+        table([
             ("profile", self.profile.map(value)),
             ("workers", self.workers.map(|workers| value(clamped(workers).max(1)))),
             ("queue", self.queue.map(clamped).map(value)),
@@ -86,7 +86,6 @@ impl Operation {
             ("startup", self.startup.map(value)),
             ("probe", probe.map(|it| concise(it, &["every"]))),
             ("scale", scale.map(|it| concise(it, &["max"]))),
-        ];
-        fields.into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
+        ])
     }
 }

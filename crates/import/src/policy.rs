@@ -1,10 +1,10 @@
 //! How a call is made, as far as the files say it. What they leave out has the default of the pattern.
 
 use crate::numbers::clamped;
-use crate::write::{concise, value};
+use crate::write::{concise, table, value};
 use faultlab_architecture::brief::Brief;
 use faultlab_core::engine::Span;
-use toml::Value;
+use toml::{Table, Value};
 
 pub(super) use faultlab_architecture::calls::{Backoff, Breaker, Budget, Ejection, Limit, Pool, RetriesAtOnce};
 
@@ -216,6 +216,10 @@ impl Policy {
 
     /// The settings as a scenario has them, such as `retries = 2`.
     pub(super) fn written(&self) -> Vec<String> {
+        self.settings().iter().map(|(key, value)| format!("{key} = {value}")).collect()
+    }
+
+    pub(super) fn settings(&self) -> Table {
         // An attempt ends with its call. One that has no timeout of its own must not get the default.
         let attempt = [self.timeout, self.total_timeout].into_iter().flatten().min();
         let if_retried = |value: Option<Value>| value.filter(|_| self.retries != Some(0));
@@ -226,7 +230,7 @@ impl Policy {
             let [rest, longest, every] = [eject.rest, eject.longest, eject.every].map(above_zero);
             Ejection { rest, longest, every, ..eject }
         });
-        let settings = [
+        table([
             ("profile", self.profile.map(value)),
             ("timeout", attempt.map(timeout)),
             ("total_timeout", self.total_timeout.map(timeout)),
@@ -245,8 +249,7 @@ impl Policy {
             ("breaker", self.breaker.map(|it| concise(it, &["rest"]))),
             ("eject", eject.map(value)),
             ("eject_on", eject.and(self.eject_on).map(Failures::written)),
-        ];
-        settings.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?))).collect()
+        ])
     }
 }
 

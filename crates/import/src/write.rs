@@ -5,7 +5,7 @@ use super::declared::is_broker;
 use super::graph::{ALWAYS, Call, Failover, Graph, Service, Takes, Target, Way, Work};
 use super::guesses;
 use super::names::distinct;
-use super::numbers::{length, rate, rounded};
+use super::numbers::{clamped, length, rate, rounded};
 use super::sizing::Sizes;
 use faultlab_core::engine::Share;
 use faultlab_core::engine::Span;
@@ -14,6 +14,7 @@ use faultlab_core::engine::printable::printable;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Write as _;
+use toml::{Table, Value};
 
 /// How long a line may be before its calls get lines of their own.
 const WIDTH: usize = 120;
@@ -47,9 +48,9 @@ pub(super) fn scenario(graph: &Graph, sizes: &Sizes, title: &str) -> String {
 
 /// The system and its load, without faults and expectations.
 pub(super) fn model(graph: &Graph, sizes: &Sizes, title: &str) -> String {
-    let title = toml::Value::from(printable(title).replace(['\n', '\t'], " "));
+    let title = Value::from(printable(title).replace(['\n', '\t'], " "));
     let mut out = format!("title    = {title}\npattern  = \"services\"\nduration = \"{}\"\n", sizes.duration);
-    let guessed = toml::Value::from(guesses::names(graph, sizes));
+    let guessed = Value::from(guesses::names(graph, sizes));
     out.push_str(&format!(
         "\n[config]\n# `impact` marks what rests on these. Take out what you have corrected.\nguessed = {guessed}\n"
     ));
@@ -165,7 +166,7 @@ fn services(out: &mut String, graph: &Graph, sizes: &Sizes, places: &Places) {
     }
     let order = graph.order();
     // Sizes, probes and autoscalers are too much for one line, so then each service gets a table.
-    let is_operated = |service: &Service| !service.operation.written(1).iter().all(|(key, _)| *key == "profile");
+    let is_operated = |service: &Service| !service.operation.written(1).keys().all(|key| key == "profile");
     let has_rows = !graph.services.iter().any(is_operated);
     let (plain, with_tables): (Vec<usize>, Vec<usize>) =
         order.into_iter().partition(|place| has_rows && graph.services[*place].endpoints.is_empty());
@@ -176,7 +177,7 @@ fn services(out: &mut String, graph: &Graph, sizes: &Sizes, places: &Places) {
     for place in plain.iter().copied() {
         let service = &graph.services[place];
         service.notes.iter().for_each(|note| comment(out, note));
-        row(out, &service.name, width, &fields(graph, place, sizes, places));
+        row(out, &service.name, width, fields(graph, place, sizes, places));
     }
     for (number, place) in with_tables.into_iter().enumerate() {
         let service = &graph.services[place];
@@ -188,9 +189,9 @@ fn services(out: &mut String, graph: &Graph, sizes: &Sizes, places: &Places) {
         if !fields.is_empty() || service.endpoints.is_empty() {
             let _ = writeln!(out, "[config.services.{}]", service.name);
         }
-        let width = widest(fields.iter().map(|(key, _)| *key));
+        let width = widest(fields.keys().map(String::as_str));
         for (key, value) in &fields {
-            let _ = writeln!(out, "{key:width$} = {}", value.in_a_line(width + 3));
+            let _ = writeln!(out, "{key:width$} = {}", in_a_line(value, width + 3));
         }
         if service.endpoints.is_empty() {
             continue;
@@ -199,24 +200,23 @@ fn services(out: &mut String, graph: &Graph, sizes: &Sizes, places: &Places) {
         let _ = writeln!(out, "{gap}[config.services.{}.endpoints]", service.name);
         let width = widest(service.endpoints.iter().map(|endpoint| &*endpoint.name));
         for endpoint in &service.endpoints {
-            let mut fields = times(&endpoint.work, sizes.computing[place]);
-            fields.extend(work(graph, &endpoint.work, places));
+            let mut fields = work(graph, &endpoint.work, sizes.computing[place], places);
             // What an endpoint leaves out is as with the service.
             if service.work.errors > 0 && endpoint.work.errors == 0 {
-                fields.push(("errors", Value::Plain("0".to_owned())));
+                fields.insert("errors".to_owned(), value(0));
             }
-            row(out, &endpoint.name, width, &fields);
+            row(out, &endpoint.name, width, fields);
         }
     }
 }
 
 /// A setting as a scenario has it.
-pub(super) fn value(setting: impl Serialize) -> toml::Value {
-    toml::Value::try_from(setting).expect("TOML can express every setting")
+pub(super) fn value(setting: impl Serialize) -> Value {
+    Value::try_from(setting).expect("TOML can express every setting")
 }
 
 /// The same without the keys that it has by default. Those that are `shown` stay, because a reader looks for them.
-pub(super) fn concise<T: Serialize + DeserializeOwned + PartialEq>(setting: T, shown: &[&str]) -> toml::Value {
+pub(super) fn concise<T: Serialize + DeserializeOwned + PartialEq>(setting: T, shown: &[&str]) -> Value {
     let whole = value(&setting);
     let Some(mut table) = whole.as_table().cloned() else { return whole };
     let is_default = |key: &str| {
@@ -228,9 +228,9 @@ pub(super) fn concise<T: Serialize + DeserializeOwned + PartialEq>(setting: T, s
     table.into()
 }
 
-/// An inline table of TOML.
-fn table(pairs: &[String]) -> String {
-    if pairs.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", pairs.join(", ")) }
+/// The settings that have a value.
+pub(super) fn table<const N: usize>(settings: [(&str, Option<Value>); N]) -> Table {
+    settings.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?))).collect()
 }
 
 /// The width of a column of names. A few long ones may stand out.
@@ -238,65 +238,42 @@ fn widest<'n>(names: impl Iterator<Item = &'n str>) -> usize {
     names.map(str::len).max().unwrap_or(0).min(28)
 }
 
-/// The value of a setting. Lists can be broken into lines, even within a table.
-enum Value {
-    Plain(String),
-    List(Vec<String>),
-}
-
-impl Value {
-    fn in_a_line(&self, before: usize) -> String {
-        let Self::List(items) = self else { return self.whole() };
-        let whole = self.whole();
-        if before + whole.len() <= WIDTH { whole } else { format!("[\n    {},\n]", items.join(",\n    ")) }
-    }
-
-    fn whole(&self) -> String {
-        match self {
-            Self::Plain(text) => text.clone(),
-            Self::List(items) => format!("[{}]", items.join(", ")),
-        }
+/// A value after so many columns. A list that does not fit there gets a line for each item.
+fn in_a_line(value: &Value, before: usize) -> String {
+    let whole = value.to_string();
+    match value.as_array().filter(|_| before + whole.len() > WIDTH) {
+        Some(items) => items.iter().fold("[\n".to_owned(), |text, item| format!("{text}    {item},\n")) + "]",
+        None => whole,
     }
 }
 
-fn row(out: &mut String, name: &str, width: usize, fields: &[(&str, Value)]) {
-    let line = |value: fn(&Value) -> String| {
-        table(&Vec::from_iter(fields.iter().map(|(key, field)| format!("{key} = {}", value(field)))))
-    };
-    let whole = line(Value::whole);
-    let fits = width.max(name.len()) + 3 + whole.len() <= WIDTH;
-    let _ = writeln!(out, "{name:width$} = {}", if fits { whole } else { line(|value| value.in_a_line(WIDTH)) });
+fn row(out: &mut String, name: &str, width: usize, fields: Table) {
+    let mut line = Value::from(fields.clone()).to_string();
+    if width.max(name.len()) + 3 + line.len() > WIDTH {
+        let fields = Vec::from_iter(fields.iter().map(|(key, field)| format!("{key} = {}", in_a_line(field, WIDTH))));
+        line = format!("{{ {} }}", fields.join(", "));
+    }
+    let _ = writeln!(out, "{name:width$} = {line}");
 }
 
-fn fields(graph: &Graph, place: usize, sizes: &Sizes, places: &Places) -> Vec<(&'static str, Value)> {
+fn fields(graph: &Graph, place: usize, sizes: &Sizes, places: &Places) -> Table {
     let service = &graph.services[place];
-    let mut fields = Vec::new();
     let instances = service.instances.unwrap_or(1).max(1);
-    if instances > 1 {
-        fields.push(("instances", Value::Plain(instances.to_string())));
-    }
-    if let Some(workers) = sizes.workers[place] {
-        fields.push(("workers", Value::Plain(workers.to_string())));
-    }
-    if service.event_driven && service.calls().next().is_some() {
-        fields.push(("blocking", Value::Plain("false".to_owned())));
-    }
-    fields.extend(
-        service.operation.written(instances).into_iter().map(|(key, value)| (key, Value::Plain(value.to_string()))),
-    );
     let machine = service.operation.machine.as_ref().and_then(|own| graph.machines().iter().position(|it| it == own));
-    fields.extend(machine.map(|index| ("machine", Value::Plain((index + 1).to_string()))));
-    fields.extend(times(&service.work, sizes.computing[place]));
-    fields.extend(work(graph, &service.work, places));
-    if service.is_stateful {
-        fields.push(("stateful", Value::Plain("true".to_owned())));
-    }
-    if let Some(failover) = failover(service) {
-        let time = if failover == Failover::Automatic { "30s" } else { "none" };
-        fields.push(("database", Value::Plain(format!("{{ failover = \"{time}\" }}"))));
-    }
-    let origin = service.origin.as_deref().map(|origin| toml::Value::from(&*printable(origin)).to_string());
-    fields.extend(origin.map(|origin| ("origin", Value::Plain(origin))));
+    let failover = failover(service).map(|failover| if failover == Failover::Automatic { "30s" } else { "none" });
+    let mut fields = table([
+        ("instances", (instances > 1).then(|| value(clamped(instances)))),
+        ("workers", sizes.workers[place].map(value)),
+        ("blocking", (service.event_driven && service.calls().next().is_some()).then(|| value(false))),
+    ]);
+    fields.extend(service.operation.written(instances));
+    fields.extend(work(graph, &service.work, sizes.computing[place], places));
+    fields.extend(table([
+        ("stateful", service.is_stateful.then(|| value(true))),
+        ("database", failover.map(|time| table([("failover", Some(value(time)))]).into())),
+        ("machine", machine.map(|index| value(index + 1))),
+        ("origin", service.origin.as_deref().map(printable).map(value)),
+    ]));
     fields
 }
 
@@ -317,45 +294,36 @@ fn failover(service: &Service) -> Option<Failover> {
     service.failover.filter(|_| service.instances > Some(1) && service.operation.scale.is_none())
 }
 
-/// How long a request takes. With a limit on cores, it computes for a part of that time and waits for the rest.
-fn times(work: &Work, computing: Option<f64>) -> Vec<(&'static str, Value)> {
-    let written = |median: Span, p99: Span| match median < p99 {
-        true => Value::Plain(format!("{{ median = \"{median}\", p99 = \"{p99}\" }}")),
-        false => Value::Plain(format!("\"{median}\"")),
+/// How long a request takes, and how long it waits. With a limit on cores, it computes for a part of that time and waits for the rest.
+fn times(work: &Work, computing: Option<f64>) -> [Option<Value>; 2] {
+    let written = |(median, p99): (Span, Span)| match median < p99 {
+        true => table([("median", Some(value(median))), ("p99", Some(value(p99)))]).into(),
+        false => value(median),
     };
-    let Some(part) = computing else {
-        return work
-            .time
-            .map(Takes::quantiles)
-            .map(|(median, p99)| ("time", written(median, p99)))
-            .into_iter()
-            .collect();
-    };
+    let Some(part) = computing else { return [work.time.map(Takes::quantiles).map(written), None] };
     let (median, p99) = work.time.unwrap_or(Takes::DEFAULT).quantiles();
     let lasts = (median.as_nanos() as f64 * part) as u64;
-    let time = length(lasts);
     let rest = |whole: Span| length(whole.as_nanos().saturating_sub(lasts));
-    vec![("time", written(time, time)), ("wait", written(rest(median), rest(p99)))]
+    [Some(value(length(lasts))), Some(written((rest(median), rest(p99))))]
 }
 
-fn work(graph: &Graph, work: &Work, places: &Places) -> Vec<(&'static str, Value)> {
-    let mut fields = Vec::new();
-    if work.errors > 0 {
-        fields.push(("errors", Value::Plain(share(work.errors))));
-    }
-    if !work.stages.is_empty() {
-        let stage = |calls: &Vec<Call>| match &**calls {
-            [one] => call(graph, one, places),
-            [first, ..] if first.way == Way::OneOf => one_of(graph, calls, places),
-            many => format!("[{}]", many.iter().map(|one| call(graph, one, places)).collect::<Vec<_>>().join(", ")),
-        };
-        fields.push(("calls", Value::List(work.stages.iter().map(stage).collect())));
-    }
-    fields
+fn work(graph: &Graph, work: &Work, computing: Option<f64>, places: &Places) -> Table {
+    let stage = |calls: &Vec<Call>| match &**calls {
+        [one] => call(graph, one, places),
+        [first, ..] if first.way == Way::OneOf => one_of(graph, calls, places),
+        many => Value::Array(many.iter().map(|one| call(graph, one, places)).collect()),
+    };
+    let [time, wait] = times(work, computing);
+    table([
+        ("time", time),
+        ("wait", wait),
+        ("errors", (work.errors > 0).then(|| share(work.errors))),
+        ("calls", (!work.stages.is_empty()).then(|| Value::Array(work.stages.iter().map(stage).collect()))),
+    ])
 }
 
-fn share(parts: u64) -> String {
-    format!("\"{}\"", Share::from_ppm(rounded(parts).clamp(1, ALWAYS) as u32))
+fn share(parts: u64) -> Value {
+    value(Share::from_ppm(rounded(parts).clamp(1, ALWAYS) as u32))
 }
 
 fn name(graph: &Graph, target: Target) -> String {
@@ -366,55 +334,45 @@ fn name(graph: &Graph, target: Target) -> String {
     }
 }
 
-/// The name as a key of a table.
-fn key(graph: &Graph, target: Target) -> String {
-    let name = name(graph, target);
-    if name.contains('/') { format!("\"{name}\"") } else { name }
-}
-
-fn call(graph: &Graph, call: &Call, places: &Places) -> String {
+fn call(graph: &Graph, call: &Call, places: &Places) -> Value {
     let to = if call.way == Way::Queued { places.queues[&call.to].clone() } else { name(graph, call.to) };
     let targets = places.branches.of(call.to, ALWAYS);
     let is_split = targets.len() > 1;
-    let mut settings = vec![if is_split { weights(graph, &targets) } else { format!("to = \"{to}\"") }];
     // A share that rounds to all of them is none. The only one of a choice is always chosen.
-    if call.share < ALWAYS - ALWAYS / 200 && call.way != Way::OneOf {
-        settings.push(format!("share = {}", share(call.share)));
-    }
-    if call.times > 1 {
-        settings.push(format!("times = {}", rounded(call.times)));
-    }
-    if call.optional {
-        settings.push("optional = true".to_owned());
-    }
-    settings.extend(call.policy.written());
-    if settings.len() == 1 && !is_split { format!("\"{to}\"") } else { table(&settings) }
+    let is_occasional = call.share < ALWAYS - ALWAYS / 200 && call.way != Way::OneOf;
+    let mut settings = table([
+        ("to", (!is_split).then(|| value(&to))),
+        ("one_of", is_split.then(|| weights(graph, &targets))),
+        ("share", is_occasional.then(|| share(call.share))),
+        ("times", (call.times > 1).then(|| value(clamped(rounded(call.times))))),
+        ("optional", call.optional.then(|| value(true))),
+    ]);
+    settings.extend(call.policy.settings());
+    if settings.len() == 1 && !is_split { to.into() } else { settings.into() }
 }
 
-/// The setting `one_of`, from shares in parts per million.
-fn weights(graph: &Graph, shares: &[(Target, u64)]) -> String {
+/// The value of `one_of`, from shares in parts per million.
+fn weights(graph: &Graph, shares: &[(Target, u64)]) -> Value {
     let is_even = shares.iter().all(|(_, share)| *share == shares[0].1);
     let unit = if shares.iter().all(|(_, share)| share % 10_000 == 0) { 10_000 } else { 1_000 };
     let mut weights: OrderedMap<Target, u64> = OrderedMap::new();
     for (to, share) in shares {
         *weights.entry(*to).or_default() += if is_even { 1 } else { ((share + unit / 2) / unit).max(1) };
     }
-    let weights: Vec<String> = weights.iter().map(|(to, weight)| format!("{} = {weight}", key(graph, *to))).collect();
-    format!("one_of = {}", table(&weights))
+    Value::Table(weights.into_iter().map(|(to, weight)| (name(graph, to), value(clamped(weight)))).collect())
 }
 
 /// A choice among calls. It has one policy, in which that of the most frequent call counts most.
-fn one_of(graph: &Graph, calls: &[Call], places: &Places) -> String {
+fn one_of(graph: &Graph, calls: &[Call], places: &Places) -> Value {
     let shares: Vec<(Target, u64)> = calls.iter().flat_map(|call| places.branches.of(call.to, call.share)).collect();
-    let mut settings = vec![weights(graph, &shares)];
-    if calls.iter().all(|call| call.optional) {
-        settings.push("optional = true".to_owned());
-    }
+    let is_optional = calls.iter().all(|call| call.optional);
+    let mut settings =
+        table([("one_of", Some(weights(graph, &shares))), ("optional", is_optional.then(|| value(true)))]);
     let usual = calls.iter().rev().max_by_key(|call| call.share).map(|call| call.policy).unwrap_or_default();
     // What a product leaves out has its default, so the others have nothing to add.
     let others = calls.iter().filter(|_| usual.profile.is_none());
-    settings.extend(others.fold(usual, |policy, call| policy.or(call.policy)).written());
-    table(&settings)
+    settings.extend(others.fold(usual, |policy, call| policy.or(call.policy)).settings());
+    settings.into()
 }
 
 fn workload(out: &mut String, graph: &Graph, pace: u64) {
@@ -423,9 +381,9 @@ fn workload(out: &mut String, graph: &Graph, pace: u64) {
         comment(out, &graph.pace.note);
     }
     let _ = writeln!(out, "pace = {{ rate = \"{}\" }}", rate(pace));
-    let policy = graph.clients.written();
+    let policy = graph.clients.settings();
     if !policy.is_empty() {
-        let _ = writeln!(out, "call = {}", table(&policy));
+        let _ = writeln!(out, "call = {}", Value::from(policy));
     }
     // Without a word, clients ask the services that no other calls, all alike.
     let told: Vec<Target> = graph.asked.keys().copied().collect();
@@ -438,15 +396,9 @@ fn workload(out: &mut String, graph: &Graph, pace: u64) {
     let parts = if graph.asked.values().any(|weight| u128::from(*weight) * 100 < total) { 1_000_000 } else { 1_000 };
     let weight =
         |weight: u64| if total < parts { weight } else { rounded((u128::from(weight) * parts).div_ceil(total) as u64) };
-    let asked =
-        graph.asked.iter().map(|(target, asked)| format!("{} = {}", key(graph, *target), weight(*asked).max(1)));
-    let asked: Vec<String> = asked.collect();
-    let line = format!("ask  = {{ {} }}", asked.join(", "));
-    match line.len() <= WIDTH {
-        true => out.push_str(&line),
-        false => out.push_str(&format!("\n[workload.ask]\n{}", asked.join("\n"))),
-    }
-    out.push('\n');
+    let asked: Table = graph.asked.iter().map(|(to, asked)| (name(graph, *to), value(weight(*asked).max(1)))).collect();
+    let line = format!("ask  = {}\n", Value::from(asked.clone()));
+    out.push_str(&if line.trim_end().len() <= WIDTH { line } else { format!("\n[workload.ask]\n{asked}") });
 }
 
 /// How to go on: a fault in the service that most depends on, and expectations.
