@@ -2,7 +2,7 @@
 
 use super::numbers::listing;
 use super::operation::Operation;
-use super::policy::Policy;
+use super::policy::{Failures, Limit, Policy};
 use super::{Ignored, Recorded};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -337,6 +337,16 @@ impl Graph {
         }
         let mesh = self.mesh;
         self.calls_mut().filter(|call| call.policy.profile == mesh).for_each(|call| call.policy.profile = None);
+    }
+
+    /// Gives services the limits that their rejections stand for. Proxies eject for 5xx, so these answers must eject no instance.
+    pub(super) fn add_limits(&mut self, limits: &[Option<Limit>]) {
+        for (service, limit) in self.services.iter_mut().zip(limits) {
+            service.operation.limit = service.operation.limit.or(*limit);
+        }
+        for call in self.calls_mut().filter(|call| limits.get(call.to.service).is_some_and(Option::is_some)) {
+            call.policy.eject_on = call.policy.eject_on.or(Failures::named(&["refused", "reset", "timeout", "error"]));
+        }
     }
 
     /// The machines to which services are pinned. A scenario numbers them from 1 in this order.

@@ -55,9 +55,7 @@ pub(super) fn model(graph: &Graph, sizes: &Sizes, title: &str) -> String {
         "\n[config]\n# `impact` marks what rests on these. Take out what you have corrected.\nguessed = {guessed}\n"
     ));
     let mut graph = graph.clone();
-    for (service, limit) in graph.services.iter_mut().zip(&sizes.limits) {
-        service.operation.limit = service.operation.limit.or(*limit);
-    }
+    graph.add_limits(&sizes.limits);
     let places = Places { queues: queues(&graph), branches: branches::split(&mut graph) };
     let graph = &graph;
     let queues = &places.queues;
