@@ -65,11 +65,12 @@ impl Case {
         if failures.is_empty() { Ok(()) } else { Err(format!("{}\n{}", self.why.trim(), failures.join("\n")).into()) }
     }
 
-    fn check_variant(&self, variant: &Variant, mut files: Files) -> Result<()> {
-        let facts = Vec::from_iter(self.facts.iter().chain(&variant.facts));
-        if facts.is_empty() {
-            return Err("it has no facts".into());
-        }
+    /// The words of the command of the first variant, and its inputs.
+    pub(crate) fn first_run(&self, inputs: Files) -> Result<(Vec<String>, Files)> {
+        self.prepare(&self.variants[0], inputs)
+    }
+
+    fn prepare(&self, variant: &Variant, mut files: Files) -> Result<(Vec<String>, Files)> {
         for (name, path) in &self.shared {
             let text = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path));
             files.insert(name.clone(), text.map_err(|error| format!("{path}: {error}"))?);
@@ -77,6 +78,16 @@ impl Case {
         variant.change(&mut files)?;
         let command = variant.command.as_ref().or(self.command.as_ref()).ok_or("it has no `command`")?;
         let words = shlex::split(command).ok_or("its `command` has an open quote")?;
+        Ok((words, files))
+    }
+
+    fn check_variant(&self, variant: &Variant, files: Files) -> Result<()> {
+        let facts = Vec::from_iter(self.facts.iter().chain(&variant.facts));
+        if facts.is_empty() {
+            return Err("it has no facts".into());
+        }
+        let (words, files) = self.prepare(variant, files)?;
+        let command = words.join(" ");
         let result = if self.binary { binary::run(&words, &files)? } else { operations::run(&words, &files)? };
         // Otherwise every fact of absence would hold for an operation that was refused.
         if let Some(error) = result.get("error").filter(|_| !facts.iter().any(|fact| fact.starts_with("error"))) {

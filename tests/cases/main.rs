@@ -6,6 +6,7 @@ mod fact;
 mod guards;
 mod operations;
 mod path;
+mod renaming;
 
 use case::Case;
 use libtest_mimic::{Arguments, Trial};
@@ -22,6 +23,7 @@ fn main() -> ExitCode {
         folders.retain(|folder| !folder.ends_with("applications"));
     }
     let mut trials = guards::trials();
+    trials.extend(renaming::trials(&root));
     while let Some(folder) = folders.pop() {
         let inner = subfolders(&folder);
         // A folder with neither a case nor other folders fails as a case, so a misnamed file is noticed.

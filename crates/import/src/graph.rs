@@ -1,5 +1,6 @@
 //! The graph that every notation becomes, before it is written as a scenario.
 
+use super::declared::Rank;
 use super::numbers::listing;
 use super::operation::Operation;
 use super::policy::Policy;
@@ -32,6 +33,8 @@ pub(super) struct Graph {
     pub(super) has_times: bool,
     /// Whether it is only known that calls are made, and not how often or whether requests need them.
     pub(super) calls_are_guessed: bool,
+    /// The calls that no address states, by the places of the caller and of the called.
+    pub(super) weak_calls: OrderedMap<(usize, usize), Rank>,
     /// Whether each retry was recorded as a call of its own.
     pub(super) counts_attempts: bool,
     /// Whether recorded calls are left out already, because they form cycles.

@@ -3,6 +3,7 @@
 //! An imported scenario proposes a question: what happens if the service that most depends on is slow for ten seconds? Each guess comes with
 //! that question under another plausible value. This crate runs nothing: the command does, and compares the answers.
 
+use super::declared::Rank;
 use super::graph::{ALWAYS, Call, Graph, Takes, Way};
 use super::numbers::rate;
 use super::policy::Policy;
@@ -52,6 +53,30 @@ pub(super) fn assumed(graph: &Graph, sizes: &Sizes) -> Vec<String> {
 pub(super) fn names(graph: &Graph, sizes: &Sizes) -> Vec<&'static str> {
     let names: OrderedSet<&str> = assumptions(graph, sizes).into_iter().map(|(name, ..)| name).collect();
     names.into_iter().collect()
+}
+
+/// The setting `unconfirmed`, or nothing. It lists the queues and services that the import has made up, those that requests
+/// reach only by calls that names suggest, and the calls that rest on names or on the order of starts.
+pub(super) fn unconfirmed<'g>(graph: &Graph, queues: impl Iterator<Item = &'g String>) -> String {
+    let rank = |from: usize, call: &Call| graph.weak_calls.get(&(from, call.to.service)).copied();
+    let reached = |graph: &Graph| {
+        let mut reached = OrderedSet::new();
+        graph.reach(graph.asked.keys().map(|target| target.service).collect(), &mut reached);
+        reached
+    };
+    let mut stated = graph.clone();
+    let mut calls = OrderedSet::new();
+    for (from, service) in stated.services.iter_mut().enumerate() {
+        let weak = service.calls().filter(|call| call.way != Way::Queued && rank(from, call).is_some());
+        calls.extend(weak.map(|call| format!("{} -> {}", service.name, graph.services[call.to.service].name)));
+        service.work.stages.iter_mut().for_each(|stage| stage.retain(|call| rank(from, call) != Some(Rank::Name)));
+    }
+    let guessed: OrderedSet<usize> = reached(graph).difference(&reached(&stated)).copied().collect();
+    let services =
+        graph.services.iter().enumerate().filter(|(place, it)| it.known_as.is_empty() || guessed.contains(place));
+    let names = queues.cloned().chain(services.map(|(_, service)| service.name.clone())).chain(calls);
+    let lines = String::from_iter(names.map(|name| format!("    \"{name}\",\n")));
+    if lines.is_empty() { lines } else { format!("unconfirmed = [\n{lines}]\n") }
 }
 
 /// Its name in `guessed`, what is assumed, another value in words, and the change to that value.

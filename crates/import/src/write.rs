@@ -56,6 +56,7 @@ pub(super) fn model(graph: &Graph, sizes: &Sizes, title: &str) -> String {
     let places = Places { queues: queues(&graph), branches: branches::split(&mut graph) };
     let graph = &graph;
     let queues = &places.queues;
+    out.push_str(&guesses::unconfirmed(graph, queues.values()));
     services(&mut out, graph, sizes, &places);
     if !queues.is_empty() {
         out.push_str("\n[config.queues]\n");

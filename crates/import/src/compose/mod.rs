@@ -6,7 +6,7 @@ mod service;
 mod variables;
 
 use super::Refusal;
-use super::declared::{Component, Inventory};
+use super::declared::{Component, Inventory, repository};
 use super::document::{Field, Harmless, Ledger, Node};
 use super::names::file_name;
 use super::numbers::list;
@@ -166,7 +166,7 @@ impl Project {
             self.services.iter().flat_map(|service| &service.parts).filter_map(|part| part.node.get("extends"));
         let bases: OrderedSet<&str> =
             extends.filter_map(|base| base.text().or_else(|| base.text_at("service"))).collect();
-        components.retain(|it| it.is_built || !it.image.is_empty() || it.listens || !bases.contains(&*it.name));
+        components.retain(|it| it.build.is_some() || !it.image.is_empty() || it.listens || !bases.contains(&*it.name));
         if let Some(traefik) = components.iter_mut().find(|component| is_traefik(component)) {
             let is_off = |(name, value): &(String, String)| {
                 format!("{name}={value}").to_lowercase().replace(' ', "").contains("exposedbydefault=false")
@@ -217,7 +217,7 @@ impl Project {
 }
 
 fn is_traefik(container: &Component) -> bool {
-    container.name == "traefik" || container.image.rsplit('/').next().is_some_and(|name| name.starts_with("traefik"))
+    container.name == "traefik" || repository(&container.image).1.starts_with("traefik")
 }
 
 /// nginx-proxy sends the requests for a `VIRTUAL_HOST` to the container that has this variable.

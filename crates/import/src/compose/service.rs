@@ -3,7 +3,7 @@
 use super::beside::{direct, joined};
 use super::variables::Variables;
 use crate::configured::report_tuning;
-use crate::declared::{Component, Mounted, Settings, SharedSettings, published_alias};
+use crate::declared::{Build, Component, Fact, Mounted, Settings, SharedSettings, published_alias};
 use crate::document::Node;
 use crate::names::folder_of;
 use crate::numbers::millicores;
@@ -151,18 +151,18 @@ impl Declared {
         mounts
     }
 
-    /// The context of its build, or a folder in there.
-    fn in_context(&self, folder: &str) -> String {
-        let Some((build, start)) = self.with_folders("build").next() else { return String::new() };
+    fn build(&self) -> Option<Build> {
+        let (build, start) = self.with_folders("build").next()?;
         let context = build.text().or(build.text_at("context")).unwrap_or(".");
-        direct(&format!("{start}{context}/{folder}")).trim_start_matches(['.', '/']).to_owned()
-    }
-
-    fn recipe(&self) -> String {
-        let Some((build, start)) = self.with_folders("build").next() else { return String::new() };
-        let arguments = build.items_at("args").iter().filter_map(|argument| argument.text());
+        let path =
+            |folder: &str| direct(&format!("{start}{context}/{folder}")).trim_start_matches(['.', '/']).to_owned();
+        let arguments = Vec::from_iter(build.items_at("args").iter().filter_map(|argument| argument.text()));
         let texts = ["context", "dockerfile", "target"].map(|key| build.text_at(key));
-        format!("{:?}", (start, build.text(), texts, Vec::from_iter(arguments), build.pairs_at("args")))
+        Some(Build {
+            folder: path(build.text_at("dockerfile").map_or("", folder_of)),
+            context: path(""),
+            recipe: format!("{:?}", (start, build.text(), texts, arguments, build.pairs_at("args"))),
+        })
     }
 
     /// Each alias that it has in a network, after the name of that.
@@ -213,17 +213,13 @@ impl Declared {
         let absent = has_profile
             .then_some("only started with a profile")
             .or(has_ended.then_some("done before the others start"));
-        let dockerfile = self.all("build").next().and_then(|build| build.text_at("dockerfile"));
         let started = self.depends_on().into_iter().map(|(name, _)| name);
         Component {
             name: self.name.clone(),
             origin: Some(format!("compose/{}", self.name)),
             aliases: self.aliases(),
             image: self.text("image").unwrap_or_default(),
-            is_built: self.all("build").next().is_some(),
-            built_from: self.in_context(dockerfile.map_or("", folder_of)),
-            context: self.in_context(""),
-            recipe: self.recipe(),
+            build: self.build(),
             listens: self.listens(),
             instances: replicas.and_then(|node| node.parsed(|text| self.variables.fill(text).trim().parse().ok())),
             operation: Operation { millicores, ..Operation::default() },
@@ -232,7 +228,7 @@ impl Declared {
             mounted: self.mounted.clone(),
             shared: self.files.clone(),
             depends_on: started.chain(self.links().map(|(service, _)| service.to_owned())).collect(),
-            absent,
+            facts: Vec::from_iter(absent.map(Fact::absent)),
             ..Component::default()
         }
     }

@@ -132,7 +132,7 @@ impl Configured {
         let containers = inventory.components.len();
         spring::declare(of_kind(Kind::Spring), inventory, ledger)?;
         let deadlines = go_zero::declare(of_kind(Kind::GoZero), inventory, ledger)?;
-        let unmatched = inventory.components[containers..].iter().filter(|program| program.absent.is_none());
+        let unmatched = inventory.components[containers..].iter().filter(|program| !program.is_absent());
         let title = "No container was found for these, so each is a service of its own";
         let note = listing(title, unmatched.map(|program| &program.name)).filter(|_| containers > 0);
         inventory.about.extend(note.map(|note| note + " If one runs in a container, mount its file there."));

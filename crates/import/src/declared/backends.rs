@@ -2,7 +2,8 @@
 
 use super::addresses::is_outside;
 use super::directory::{self, Directory};
-use super::products::{self, Role};
+use super::evidence::{Fact, Role};
+use super::products;
 use super::{Backend, Component, Inventory, published_alias};
 use crate::configured::{Address, port_alias};
 use crate::numbers::listing;
@@ -19,7 +20,7 @@ impl Inventory {
         let mut implied: OrderedMap<String, Component> = OrderedMap::new();
         for from in 0..self.components.len() {
             let caller = &self.components[from];
-            if caller.absent.is_some() || caller.instances == Some(0) {
+            if caller.is_absent() || caller.instances == Some(0) {
                 continue;
             }
             let name = caller.name.clone();
@@ -192,7 +193,8 @@ impl Component {
 
     /// Takes what the file of a caller says about it. What is known already counts more, and a note names the difference.
     fn learn(&mut self, backend: &Backend, caller: &str) {
-        if std::mem::take(&mut self.is_consumer) {
+        if self.is_consumer() {
+            self.facts.retain(|fact| *fact != Fact::consumer());
             self.notes.push(format!("It seems to only read messages, but {caller} calls it. Set its `workers`."));
         }
         let told = &backend.operation;

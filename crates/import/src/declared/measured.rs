@@ -1,6 +1,7 @@
 //! With traces or metrics, the calls are known. The files then only add sizes and policies.
 
 use super::directory::{self, Directory, first_label};
+use super::evidence::{Fact, Rank, Role};
 use super::products;
 use super::{Component, Entry, Inventory, Route, addresses, calls};
 use crate::graph::{ALWAYS, Graph, Service, Way};
@@ -31,7 +32,7 @@ impl Inventory {
             // The recorded clients have come through an ingress controller, even if that is not recorded.
             let routes = component.backends.iter().filter(|_| component.is_proxy && component.operation.pod.is_some());
             self.entries.extend(routes.map(|backend| Entry::to(backend.host.clone(), backend.policy)));
-            component.absent = Some("in no recorded request");
+            component.facts.push(Fact::is(Role::Absent, Rank::Measured, "in no recorded request"));
             let is_namesake = component.states_namespace && directory.find(&component.name, "").len() > 1;
             unseen.push(if is_namesake {
                 format!("{}.{}", component.name, component.namespace)
@@ -109,7 +110,7 @@ impl Inventory {
                 .extend(self.only(|it| it.app.as_ref().is_some_and(|app| directory::is_named(app, &service.known_as))));
         }
         let preferred: [&dyn Fn(&Component) -> bool; 3] = [
-            &|component| component.absent.is_none(),
+            &|component| !component.is_absent(),
             &|component| component.namespace == service.namespace,
             &|component| !products::is_worker(&component.name),
         ];
@@ -155,13 +156,7 @@ impl Inventory {
                     .notes
                     .push(format!("It was recorded in the namespace {recorded}, and has the manifests of {declared}."));
             }
-            service.operation = component.operation.clone();
-            service.origin.clone_from(&component.origin);
-            service.notes.extend(component.notes.iter().cloned());
-            service.is_stateful = component.is_stateful();
-            service.failover = component.failover();
-            service.is_opaque = component.is_opaque;
-            service.event_driven |= component.is_event_driven();
+            component.describe(service);
             let of_each = (places.len() > 1).then_some(1);
             let instances = places.iter().filter_map(|place| self.components[*place].instances.or(of_each));
             let instances = version.map_or(instances.reduce(u64::saturating_add), |version| version.instances);

@@ -124,9 +124,9 @@ impl Inventory {
 impl Component {
     fn is_replica_of(&self, other: &Self) -> bool {
         let is_named_alike = products::without_replica(&self.name) == products::without_replica(&other.name);
-        let is_same =
-            self.image == other.image && (is_named_alike || !self.image.is_empty()) || self.is_built && is_named_alike;
-        let runs = self.absent.is_none() && self.instances != Some(0);
+        let is_same = self.image == other.image && (is_named_alike || !self.image.is_empty())
+            || self.build.is_some() && is_named_alike;
+        let runs = !self.is_absent() && self.instances != Some(0);
         is_same && runs && self.operation == other.operation && !self.role().is_store()
     }
 

@@ -146,7 +146,7 @@ impl<'i> Routing<'i> {
     }
 
     /// Makes clients ask these components.
-    pub(super) fn ask(&self, graph: &mut Graph, asked: &[usize], entered: &[Destination]) {
+    pub(super) fn ask(&self, graph: &mut Graph, asked: &OrderedSet<usize>, entered: &[Destination]) {
         let mut routes = Vec::new();
         for place in asked {
             let own: Vec<Destination> = entered.iter().copied().filter(|to| to.place == *place).collect();
@@ -184,7 +184,7 @@ pub(super) fn report_loose_ends(inventory: &mut Inventory) {
     inventory.routes.retain(|route| !is_misplaced(route, &directory));
     let is_absent = |host: &&String| {
         let found = directory.find(host, "");
-        !found.is_empty() && found.iter().all(|place| inventory.components[*place].absent.is_some())
+        !found.is_empty() && found.iter().all(|place| inventory.components[*place].is_absent())
     };
     let stated = inventory.entries.iter().filter(|entry| entry.policy != Policy::default());
     let hosts =
@@ -231,15 +231,6 @@ pub(super) fn note_weights(inventory: &mut Inventory) {
 pub(super) fn is_misplaced(route: &Route, directory: &Directory) -> bool {
     let is_there = |host| !directory.find(host, "").is_empty();
     route.host.ends_with(".svc") && !is_there(&route.host) && is_there(first_label(&route.host))
-}
-
-/// Marks the components to which a route leads with the weight 0. Having no caller does not make them a front.
-pub(super) fn mark_standbys(inventory: &mut Inventory) {
-    let directory = Directory::of(&inventory.components);
-    let unused = inventory.destinations().filter(|(_, weight)| *weight == 0);
-    for place in unused.flat_map(|(host, _)| directory.find(host, "")).collect::<Vec<_>>() {
-        inventory.components[place].is_standby = true;
-    }
 }
 
 /// One object may have several routes, and is ignored if none of them is used.

@@ -1,45 +1,26 @@
 //! The workloads that follow Ingresses or the routes of a Gateway. All requests of clients pass through their pods.
 
 use super::{Manifests, pods};
-use crate::declared::{Backend, Component, Entry, Follows};
+use crate::declared::{Backend, Component, Entry, Fact, Follows, patterns, repository};
 use crate::document::Node;
 use crate::policy::{NO_TIMEOUT, Policy};
 use crate::words::has;
 use faultlab_core::engine::ordered::OrderedSet;
 
-/// The ends of the images of the programs that follow Ingresses.
-const IMAGES: [&str; 7] = [
-    "ingress-nginx/controller",
-    "nginx-ingress-controller",
-    "nginx-ingress",
-    "traefik",
-    "haproxy-ingress",
-    "kubernetes-ingress",
-    "kubernetes-ingress-controller",
-];
-
 /// Classes of Ingresses, each with the proxy that follows it. These proxies may also have routes of their own.
 const CLASSES: [(&str, &str); 3] = [("kong", "kong"), ("apisix", "apisix"), ("contour", "envoy")];
-
-/// The ends of the images that only configure proxies or load balancers.
-const CONTROL_PLANES: [&str; 5] = [
-    "envoyproxy/gateway",
-    "nginx-gateway-fabric",
-    "projectcontour/contour",
-    "apisix-ingress-controller",
-    "aws-load-balancer-controller",
-];
 
 /// The weight of a route. No file says how many requests take it, so all count alike.
 const ROUTE: u64 = 1_000_000;
 
-fn ends_with(image: &str, ends: &[&str]) -> bool {
-    let name = image.split([':', '@']).rfind(|part| part.contains('/')).or(image.split(':').next());
-    ends.iter().any(|end| name.unwrap_or_default().ends_with(end))
+/// An image with its publisher, and without its registry and its tag.
+fn path(image: &str) -> String {
+    let (publisher, name) = repository(image);
+    format!("{publisher}/{name}")
 }
 
 pub(super) fn is_control_plane(image: &str) -> bool {
-    ends_with(image, &CONTROL_PLANES)
+    patterns().control_plane.matches(&path(image))
 }
 
 /// The classes of all Ingresses.
@@ -52,7 +33,7 @@ pub(super) fn follows(pod: &Node, labels: &[(String, String)], classes: &Ordered
     let is_controller = |container: &Node| {
         let image = container.text_at("image").unwrap_or_default();
         let mut words = container.items_at("args").iter().filter_map(|word| word.peek());
-        ends_with(image, &IMAGES)
+        patterns().ingress_controller.matches(&path(image))
             || words.any(|word| word == "/nginx-ingress-controller")
             || CLASSES
                 .iter()
@@ -75,11 +56,13 @@ pub(super) fn pass_through(
         return;
     }
     let hosts: OrderedSet<String> =
-        components.iter().filter(|it| it.absent.is_none()).flat_map(|it| it.aliases.clone()).collect();
+        components.iter().filter(|it| !it.is_absent()).flat_map(|it| it.aliases.clone()).collect();
     let mut controllers: Vec<&mut Component> =
-        components.iter_mut().filter(|it| it.absent.is_none() && it.follows == Some(kind)).collect();
+        components.iter_mut().filter(|it| !it.is_absent() && it.follows == Some(kind)).collect();
     let [controller] = &mut *controllers else {
-        return controllers.iter_mut().for_each(|it| it.absent = Some("one of several controllers of routes"));
+        return controllers
+            .iter_mut()
+            .for_each(|it| it.facts.push(Fact::absent("one of several controllers of routes")));
     };
     // The Ingress of another controller may lead to this one.
     let own = controller.aliases.clone();
@@ -97,7 +80,7 @@ pub(super) fn pass_through(
         let policy = Policy { timeout: Some(NO_TIMEOUT), ..Policy::default() };
         entries.extend((!entries.iter().any(leads_here)).then(|| Entry::to(controller.name.clone(), policy)));
     } else {
-        controller.absent = Some("a controller whose Ingresses or routes lead to none of these services");
+        controller.facts.push(Fact::absent("a controller whose Ingresses or routes lead to none of these services"));
     }
     // It calls the addresses of pods, and a mesh has its rules for those of Services.
     controller.mesh = controller.mesh.filter(|_| calls_services);

@@ -50,7 +50,7 @@ impl<'m> Meshes<'m> {
     /// A namespace often joins a mesh by a command. So where the files have rules and say nothing else, pods are taken to follow them.
     pub(super) fn assumed(&self, pod: &Node, namespace: &str) -> Option<&'static str> {
         let is_left_out = self.stated.is_some() && self.manifests.get("Namespace", "", namespace).is_some();
-        let is_left_out = is_left_out || super::PLATFORM.contains(&namespace);
+        let is_left_out = is_left_out || crate::declared::patterns().platform_namespace.matches(namespace);
         self.ruling.filter(|mesh| !is_left_out && self.joins(mesh, pod, namespace).is_none())
     }
 

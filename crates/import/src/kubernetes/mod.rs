@@ -25,24 +25,11 @@ mod settings;
 mod volumes;
 mod workloads;
 
-use super::declared::{Follows, Inventory};
+use super::declared::{Follows, Inventory, patterns};
 use super::document::{Harmless, Ledger, Node};
 use super::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
-
-/// Namespaces of the cluster's own programs.
-const PLATFORM: [&str; 9] = [
-    "kube-system",
-    "istio-system",
-    "linkerd",
-    "linkerd-viz",
-    "cert-manager",
-    "local-path-storage",
-    "argocd",
-    "flux-system",
-    "keda",
-];
 
 const HARMLESS: Harmless = Harmless(include_str!("harmless.txt"));
 
@@ -139,7 +126,9 @@ impl Manifests {
     fn fill_in_namespaces(&mut self) -> Option<String> {
         let mut counts: OrderedMap<&str, usize> = OrderedMap::new();
         let named = self.objects.iter().map(|it| if it.kind == "Namespace" { &*it.name } else { &it.namespace });
-        let named = named.filter(|name| !name.is_empty() && !PLATFORM.contains(name) && !words::has(name, "ingress"));
+        let named = named.filter(|name| {
+            !name.is_empty() && !patterns().platform_namespace.matches(name) && !words::has(name, "ingress")
+        });
         named.for_each(|namespace| *counts.entry(namespace).or_default() += 1);
         let usual = counts.iter().max_by_key(|(_, count)| **count).map_or("default", |(name, _)| name);
         let whole = |it: &&Object| workloads::has_image(it) || it.node.at("spec.externalName").is_some();

@@ -1,8 +1,8 @@
 //! What the template of a pod says: its CPU, its probes, and how it stops.
 
 use super::injection;
+use crate::declared::{patterns, repository};
 use crate::document::Node;
-use crate::names::file_name;
 use crate::operation::{Operation, Probe, Shutdown};
 use crate::words::has;
 use faultlab_core::engine::Span;
@@ -10,10 +10,6 @@ use std::rc::Rc;
 
 /// How long the pattern lets an instance start.
 const DEFAULT_STARTUP: Span = Span::from_secs(10);
-
-/// Words in the names of containers that ship logs, report metrics, fetch files or run jobs for another.
-const BACKGROUND: &str = "exporter metrics fluent fluentd fluentbit filebeat promtail shipper log logs logging reload reloader \
-    sync gitsync worker celery sidekiq";
 
 /// The containers that no mesh has added.
 pub(super) fn containers(pod: &Node) -> impl Iterator<Item = &Node> {
@@ -30,7 +26,7 @@ pub(super) fn main_container<'p>(pod: &'p Node, workload: &str, ports: &[&str]) 
     let is_helper = |container: &Node| {
         let name = container.text_at("name").unwrap_or_default();
         let only_reports = matches!(container.items_at("ports"), [port] if port.text_at("name") == Some("metrics"));
-        only_reports || has(name, BACKGROUND) || has(name, "proxy sidecar agent")
+        only_reports || patterns().background_container.matches(name) || has(name, "proxy sidecar agent")
     };
     let has_program = containers(pod).any(|container| !is_proxy(container) && !is_helper(container));
     let lacks = |container: &&Node| {
@@ -51,8 +47,8 @@ pub(super) fn main_container<'p>(pod: &'p Node, workload: &str, ports: &[&str]) 
 /// Whether no request waits for a container beside the main one.
 pub(super) fn works_in_background(container: &Node) -> bool {
     let image = container.text_at("image").unwrap_or_default();
-    let names = [container.text_at("name").unwrap_or_default(), file_name(image).split(':').next().unwrap_or_default()];
-    crate::declared::is_tool_image(image) || names.iter().any(|name| has(name, BACKGROUND))
+    let names = [container.text_at("name").unwrap_or_default(), repository(image).1];
+    crate::declared::is_tool_image(image) || names.iter().any(|name| patterns().background_container.matches(name))
 }
 
 pub(super) fn is_proxy(container: &Node) -> bool {

@@ -2,7 +2,7 @@
 
 use super::called::{self, Called};
 use super::{Manifests, Object};
-use crate::declared::Component;
+use crate::declared::{Component, Fact};
 use crate::document::Node;
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -147,7 +147,7 @@ impl<'m> Services<'m> {
                 .filter(|(_, end)| words::is(end, words::VERSIONS))
                 .map(|(stem, _)| stem);
             if served.contains(&(&*component.namespace, stem.unwrap_or(&component.name))) {
-                component.absent = Some("their Service selects other pods");
+                component.facts.push(Fact::absent("their Service selects other pods"));
             }
         }
         let mut elsewhere = Vec::new();

@@ -2,10 +2,9 @@
 
 use super::{Manifests, Object, ingress, pods, volumes};
 use crate::configured::report_tuning;
-use crate::declared::{Component, Mounted, SharedSettings};
+use crate::declared::{Component, Mounted, SharedSettings, patterns};
 use crate::document::Node;
 use crate::names::{file_name, valid};
-use crate::words::has;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -203,7 +202,7 @@ fn read_vaults(pod: &Node, component: &mut Component, missing: &mut OrderedSet<S
 /// Addresses for the databases that a program reaches on `localhost` through a sidecar of Google Cloud. Its arguments name each
 /// as `project:region:instance`. If they do not, all such pods are taken to share one.
 fn databases_behind(container: &Node, arguments: &[String]) -> Vec<(String, String)> {
-    if !container.text_at("image").is_some_and(|image| has(image, "cloud-sql-proxy gce-proxy alloydb-auth-proxy")) {
+    if !container.text_at("image").is_some_and(|image| patterns().database_sidecar.matches(image)) {
         return Vec::new();
     }
     let words = arguments.iter().flat_map(|argument| argument.split([' ', ',', '=', '?']));

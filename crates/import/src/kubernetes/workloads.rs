@@ -4,9 +4,9 @@ use super::injection::{ISTIO, Meshes};
 use super::istio::{Subset, is_opaque};
 use super::services::{self, Services, has_all};
 use super::settings::Maps;
-use super::{KNATIVE, Manifests, Object, PLATFORM, annotation, autoscalers, called, controllers, dapr, linkerd, pods};
+use super::{KNATIVE, Manifests, Object, annotation, autoscalers, called, controllers, dapr, linkerd, pods};
 use crate::declared::{
-    Component, Inventory, first_label, hosts, is_load_generator, is_product, is_tool_image, is_worker,
+    Component, Fact, Inventory, first_label, hosts, is_load_generator, is_product, is_tool_image, is_worker, patterns,
 };
 use crate::document::Node;
 use crate::numbers::{list, listing};
@@ -145,7 +145,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
 /// A note on the workloads that one Service selects, and that subsets or other Services keep apart.
 fn without_failover(components: &[Component]) -> Option<String> {
     let mut selected: OrderedMap<&str, OrderedSet<&str>> = OrderedMap::new();
-    for component in components.iter().filter(|it| it.absent.is_none() && it.instances != Some(0)) {
+    for component in components.iter().filter(|it| !it.is_absent() && it.instances != Some(0)) {
         for host in component.aliases.iter().filter(|alias| alias.ends_with(".svc")) {
             selected.entry(host).or_default().insert(&component.name);
         }
@@ -243,6 +243,15 @@ fn component(
     let replicas =
         object.node.number_at("spec.replicas").or_else(|| object.node.number_at("status.desiredNumberScheduled"));
     let is_gateway = pods::containers(pod).next().is_none();
+    let absent = if patterns().platform_namespace.matches(&object.namespace)
+        || main.text_at("image").is_some_and(controllers::is_control_plane)
+    {
+        Some("part of the cluster itself")
+    } else if is_gateway {
+        Some("a gateway of the mesh")
+    } else {
+        is_hook(object).then_some("a hook of Helm")
+    };
     let mut component = Component {
         is_reactive: is_gateway,
         name: object.name.clone(),
@@ -254,15 +263,7 @@ fn component(
         may_be_scaled: replicas.is_none() && object.kind != "Pod" || autoscaler.is_some(),
         origin: Some(format!("{}/{}", object.kind, object.name)),
         operation: pods::operation(pod, main),
-        absent: if PLATFORM.contains(&&*object.namespace)
-            || main.text_at("image").is_some_and(controllers::is_control_plane)
-        {
-            Some("part of the cluster itself")
-        } else if is_gateway {
-            Some("a gateway of the mesh")
-        } else {
-            is_hook(object).then_some("a hook of Helm")
-        },
+        facts: Vec::from_iter(absent.map(Fact::absent)),
         sources: autoscaler.into_iter().chain([object]).map(|source| Rc::clone(&source.node)).collect(),
         ..Component::default()
     };

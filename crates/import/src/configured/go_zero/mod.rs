@@ -7,7 +7,7 @@ mod clients;
 use super::File;
 use super::address::port_alias;
 use crate::Refusal;
-use crate::declared::{Component, Entry, Inventory};
+use crate::declared::{Build, Component, Entry, Fact, Inventory};
 use crate::document::{Harmless, Ledger, Node};
 use crate::names::file_name;
 use crate::operation::Operation;
@@ -166,10 +166,10 @@ fn program(name: &str, root: &Rc<Node>, container: Option<&Component>) -> Compon
         name: name.to_owned(),
         origin: Some(format!("go-zero/{name}")),
         aliases: keys.map(str::to_owned).chain(port(root).map(port_alias)).collect(),
-        is_built: true,
+        build: Some(Build::default()),
         listens: clients.listens,
         reads_messages,
-        is_consumer: !clients.listens,
+        facts: Vec::from_iter((!clients.listens).then(Fact::consumer)),
         is_proxy: !upstreams.is_empty(),
         operation: operation(root),
         backends: if upstreams.is_empty() { clients.all(root) } else { upstreams },

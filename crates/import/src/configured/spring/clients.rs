@@ -42,9 +42,9 @@ impl Peers {
             for key in aliases.flat_map(|alias| [relaxed(alias), stem(alias)]) {
                 peers.names.entry(key).or_default().insert(component.name.clone());
             }
-            peers.absent.extend(component.absent.map(|_| component.name.clone()));
+            peers.absent.extend(component.is_absent().then(|| component.name.clone()));
         }
-        let serving = applications.map(|place| &components[place]).filter(|peer| peer.absent.is_none() && peer.listens);
+        let serving = applications.map(|place| &components[place]).filter(|peer| !peer.is_absent() && peer.listens);
         peers.applications = serving.map(|peer| peer.name.clone()).collect();
         peers
     }

@@ -19,7 +19,7 @@ pub(super) use tree::parse;
 use super::File;
 use super::address::{Address, port_alias};
 use crate::Refusal;
-use crate::declared::{Backend, Component, Inventory, hosts};
+use crate::declared::{Backend, Build, Component, Fact, Inventory, hosts};
 use crate::document::{Harmless, Ledger};
 use crate::names::file_name;
 use crate::numbers::listing;
@@ -114,7 +114,7 @@ pub(super) fn declare<'f>(
     for (place, tree, environment) in &configured {
         active.extend(tree.groups.iter().map(Rc::as_ptr));
         let component = &mut inventory.components[*place];
-        if component.absent.is_none() {
+        if !component.is_absent() {
             relevant.extend(tree.groups.iter().map(Rc::as_ptr));
             configure(component, &Setting::root(tree, environment), &peers);
         }
@@ -178,13 +178,16 @@ fn program(name: &str, root: &Setting, has_port: bool) -> Component {
         name: name.to_owned(),
         origin: Some(format!("Spring/{name}")),
         aliases: aliases.into_iter().chain(root.at("spring.application.name").text()).collect(),
-        is_built: true,
+        build: Some(Build::default()),
         listens: !is_consumer,
         reads_messages: stores::only_consumes(root),
-        is_consumer,
         notes: Vec::from_iter((is_consumer && has_server).then(|| guess.to_owned())),
         is_reactive: is_reactive(root),
-        absent: is_registry.then_some(REGISTRY),
+        facts: is_registry
+            .then(|| Fact::absent(REGISTRY))
+            .into_iter()
+            .chain(is_consumer.then(Fact::consumer))
+            .collect(),
         ..Component::default()
     }
 }
@@ -204,9 +207,8 @@ fn leave_out_registries(root: &Setting, inventory: &mut Inventory) {
         let mut named =
             inventory.components.iter_mut().filter(|other| other.name == host || other.aliases.contains(&host));
         // The address may also be that of a gateway before the registry.
-        let words = ["config", "eureka", "registry", "discovery", "naming", "admin", "monitor"];
-        if let Some(registry) = named.find(|other| words.iter().any(|word| other.name.contains(word))) {
-            registry.absent = Some(REGISTRY);
+        if let Some(registry) = named.find(|other| other.may_be_registry()) {
+            registry.facts.push(Fact::absent(REGISTRY));
         }
     }
 }
@@ -265,7 +267,7 @@ fn configure(component: &mut Component, root: &Setting, peers: &Peers) {
     if routes.is_empty() {
         component.backends.extend(stores::all(root));
         clients::add(component, root, peers);
-        if !component.is_consumer {
+        if !component.is_consumer() {
             component.operation.complete(&tomcat(root));
         }
     } else {

@@ -1,15 +1,45 @@
 //! What the files leave open: hosts that none of them declares, and whether they state enough calls at all.
 
 use super::System;
-use super::hints::NAME;
+use super::links::Links;
 use super::settings::Address;
-use crate::declared::products::{self, Role};
+use crate::declared::evidence::{Rank, Role};
+use crate::declared::products;
 use crate::declared::{Component, Route, addresses};
 use crate::graph::{Graph, Way};
+use crate::names::valid;
 use crate::numbers::{few, list, listing};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
+/// The components that each calls.
+pub(super) type Calls = OrderedMap<usize, OrderedSet<usize>>;
+
 impl System<'_> {
+    pub(super) fn note_gaps(&self, graph: &mut Graph, routes: &[Route]) {
+        self.note_inner_proxies(graph);
+        self.note_unknown_hosts(graph);
+        self.note_other_namespaces(graph);
+        self.note_namesakes(graph, routes);
+    }
+
+    /// What is doubtful about a component that gets this name.
+    pub(super) fn remarks(&self, component: &Component, name: &str) -> Vec<String> {
+        let Component { name: own, namespace, image, .. } = component;
+        let is_namesake = component.states_namespace
+            && name != valid(own, "service")
+            && self.components.iter().any(|it| it.name == *own && it.namespace != *namespace);
+        let names_product = products::protocol(image).is_some() && component.has_container();
+        let is_doubtful = names_product && products::may_use_store(own, image) && component.role().is_store();
+        let flags = "Its callers are guessed to go on with default flags if it fails, so their calls are optional.";
+        let store = "Its image is guessed to be that of a store. If it is a program, take out `stateful` and any `database`, and add its calls.";
+        let remarks = [
+            is_namesake.then(|| format!("This is {own} in the namespace {namespace}.")),
+            component.serves_flags().then(|| flags.to_owned()),
+            is_doubtful.then(|| store.to_owned()),
+        ];
+        remarks.into_iter().flatten().collect()
+    }
+
     /// The stores that run elsewhere, such as a managed database. Each has its product's name, as a host may be secret.
     pub(super) fn managed_stores(&self) -> Vec<Component> {
         let mut stores = Vec::new();
@@ -42,7 +72,7 @@ impl System<'_> {
     }
 
     /// Names the settings, and not their values, that lead to no service of the scenario.
-    pub(super) fn note_unknown_hosts(&self, graph: &mut Graph) {
+    fn note_unknown_hosts(&self, graph: &mut Graph) {
         let mut unknown: OrderedMap<&str, Vec<String>> = OrderedMap::new();
         for place in self.places() {
             let component = &self.components[place];
@@ -53,7 +83,7 @@ impl System<'_> {
                 !known.contains(&(address.name, address.value))
                     && address.target.is_none()
                     && addresses::is_remote(address.key, address.value, &address.host)
-                    && products::tool(&address.host, &address.host, false).is_none()
+                    && !products::is_tool_image(&address.host)
                     && self.routing.reached(&address.host, Some(component)).is_empty()
             });
             let unset = component
@@ -79,8 +109,8 @@ impl System<'_> {
     }
 
     /// The files of one system may be applied to other namespaces than they name, so a short name is taken to reach across them.
-    pub(super) fn note_other_namespaces(&self, graph: &mut Graph) {
-        let mut calls: OrderedMap<usize, Vec<usize>> = OrderedMap::new();
+    fn note_other_namespaces(&self, graph: &mut Graph) {
+        let mut calls = Calls::new();
         for from in self.places().filter(|place| self.components[*place].states_namespace) {
             let home = &self.components[from].namespace;
             let is_elsewhere = |host: &str, to: usize| {
@@ -91,13 +121,13 @@ impl System<'_> {
                     && !called.aliases.contains(&format!("{host}.{home}.svc"))
             };
             let targets = self.used_addresses(from).filter_map(|it| it.target.filter(|to| is_elsewhere(&it.host, *to)));
-            OrderedSet::from_iter(targets).into_iter().for_each(|to| calls.entry(from).or_default().push(to));
+            targets.for_each(|to| _ = calls.entry(from).or_default().insert(to));
         }
         note_calls(graph, "These use a short name of another namespace, which Kubernetes would not find", &calls);
     }
 
     /// A workload without a namespace answers to its name in any, although it runs in only one.
-    pub(super) fn note_namesakes(&self, graph: &mut Graph, routes: &[Route]) {
+    fn note_namesakes(&self, graph: &mut Graph, routes: &[Route]) {
         // A workload's own name in another namespace is no call here.
         let own = |from| self.addresses.held_by(from).filter(move |it| it.target == Some(from));
         let of_calls = self.places().flat_map(|from| self.used_addresses(from).chain(own(from)));
@@ -128,25 +158,13 @@ impl System<'_> {
         graph.about.extend(listing(title, names));
     }
 
-    /// The routes of a proxy are all that it calls, so its container may have addresses that are no calls here.
-    pub(super) fn note_addresses_of_proxies(&self, graph: &mut Graph) {
-        let mut unused = OrderedMap::new();
-        for place in self.places().filter(|place| self.components[*place].is_proxy) {
-            let called = OrderedSet::from_iter(graph.services[place].calls().map(|call| call.to.service));
-            let own = self.used_addresses(place).filter(|it| it.holders.len() == 1 && addresses::is_variable(it.name));
-            let others = OrderedSet::from_iter(own.filter_map(|it| it.target).filter(|to| !called.contains(to)));
-            unused.extend((!others.is_empty()).then(|| (place, Vec::from_iter(others))));
-        }
-        note_calls(graph, "Left out, because a proxy only follows its routes, whatever its variables say", &unused);
-    }
-
     /// A program knows which port or path of a proxy it calls, and the scenario does not.
-    pub(super) fn note_inner_proxies(&self, graph: &mut Graph) {
+    fn note_inner_proxies(&self, graph: &mut Graph) {
         let has_routes = |place: usize| {
-            self.roles[place] == Role::Proxy
+            self.roles[place].is_proxy()
                 && graph.services[place].calls().filter(|call| call.way == Way::OneOf).count() > 1
         };
-        let programs = self.places().filter(|place| !self.keeps_no_data(*place));
+        let programs = self.places().filter(|place| self.roles[*place].keeps_data());
         let called = programs.flat_map(|place| graph.services[place].calls()).map(|call| call.to.service);
         let proxies: OrderedSet<&str> =
             called.filter(|place| has_routes(*place)).map(|place| &*graph.services[place].name).collect();
@@ -158,47 +176,22 @@ impl System<'_> {
         }
     }
 
-    /// Names the calls that rest on the order of starts alone, and returns a sentence on what all calls rest on.
-    pub(super) fn note_evidence(&self, graph: &mut Graph) -> String {
-        let mut by_order: OrderedMap<usize, Vec<usize>> = OrderedMap::new();
-        let mut counts = [0; 3];
-        for (from, service) in graph.services.iter().enumerate() {
-            let awaited = self.awaited(from);
-            let calls: OrderedMap<usize, u64> = service.calls().map(|call| (call.to.service, call.weight)).collect();
-            for (to, sureness) in calls {
-                let is_by_order = awaited.contains(&to) && !self.stated[from].contains(&to);
-                if sureness == NAME {
-                    counts[2] += 1;
-                } else if is_by_order {
-                    counts[1] += 1;
-                    by_order.entry(from).or_default().push(to);
-                } else {
-                    counts[0] += 1;
-                }
-            }
-        }
-        note_calls(graph, "Read from `depends_on` or `links` alone, which may only order starts", &by_order);
-        let sources =
-            counts.iter().zip(["from addresses and routes", "from the order of starts", "guessed from names"]);
-        let parts: Vec<String> =
-            sources.filter(|(calls, _)| **calls > 0).map(|(calls, how)| format!("{calls} {how}")).collect();
-        let calls = if parts.is_empty() { "none".to_owned() } else { parts.join(", ") };
-        format!("Calls: {calls}. The files say what runs, and not what it does; traces would tell more.")
-    }
-
     /// The first note, if too many services have no stated caller. `entered` are those that an ingress names.
-    pub(super) fn too_little(&self, graph: &Graph, entered: &OrderedSet<usize>) -> Option<String> {
+    pub(super) fn too_little(&self, links: &Links, entered: &OrderedSet<usize>, mesh: Option<&str>) -> Option<String> {
         let needs_caller = |place: &usize| {
-            let has_broker = graph.services[*place].calls().any(|call| self.roles[call.to.service] == Role::Broker);
-            !self.is_outermost(*place) && !self.is_worker(*place) && !entered.contains(place) && !has_broker
+            let role = self.roles[*place];
+            let has_broker = links.called[*place].keys().any(|to| self.roles[*to] == Role::Broker);
+            !role.is_outermost() && !role.is_background() && !entered.contains(place) && !has_broker
         };
-        let uncalled = graph.roots().into_iter().filter(needs_caller).count();
+        let is_stated = |(to, rank): (&usize, &Rank)| (*rank > Rank::Name).then_some(*to);
+        let called: OrderedSet<usize> = links.called.iter().flatten().filter_map(is_stated).collect();
+        let uncalled = self.places().filter(|place| !called.contains(place)).filter(needs_caller).count();
         let all = self.components.len();
         if uncalled < 3 || 2 * uncalled < self.places().filter(needs_caller).count() {
             return None;
         }
         let mut settings = self.components.iter().flat_map(|component| &component.settings);
-        let source = if graph.mesh.is_some() {
+        let source = if mesh.is_some() {
             "your mesh's metrics from Prometheus"
         } else if settings.any(|(name, _)| name.starts_with("SPRING_"))
             && self.components.iter().all(|it| it.backends.is_empty())
@@ -214,9 +207,9 @@ impl System<'_> {
 }
 
 /// Adds a note with the calls of each caller, if there are any.
-pub(super) fn note_calls(graph: &mut Graph, title: &str, calls: &OrderedMap<usize, Vec<usize>>) {
+pub(super) fn note_calls(graph: &mut Graph, title: &str, calls: &Calls) {
     let name = |place: &usize| &*graph.services[*place].name;
-    let shown = |(from, to): (&usize, &Vec<usize>)| match &*Vec::from_iter(to.iter().map(name)) {
+    let shown = |(from, to): (&usize, &OrderedSet<usize>)| match &*Vec::from_iter(to.iter().map(name)) {
         [only] => format!("{} calls {only}", name(from)),
         names => format!("{} calls ({})", name(from), list(names)),
     };

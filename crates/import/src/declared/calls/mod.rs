@@ -1,26 +1,32 @@
 //! Who calls whom, from what the files state.
 //!
-//! `settings` finds the addresses that each component has, `sharing` those that it only has because all do, and `hints`
-//! makes calls of the rest. `defaults` and `consumers` add what names give away, and say so in a note. No other call is
-//! made up: `clients` lets clients ask what has no caller, and `gaps` says what is missing.
+//! 1. `settings` finds the addresses that each component has, and `sharing` those that it only has because all do.
+//! 2. `relations` adds what these say about the roles of components.
+//! 3. `links` weighs the evidence for each call, of which `names` has the weakest, and `stages` makes the calls.
+//! 4. `consumers` adds queues, `clients` lets clients ask what has no caller, and `gaps` says what is missing.
 
 mod clients;
 mod consumers;
-mod defaults;
 mod gaps;
-mod hints;
+mod links;
+mod names;
+mod relations;
 mod settings;
 mod sharing;
+mod stages;
+
+pub(super) use relations::add_facts;
 
 use super::directory::Directory;
-use super::products::{self, Role};
+use super::evidence::Role;
 use super::routing::Routing;
-use super::{Component, Inventory, Route};
-use crate::graph::{ALWAYS, Call, Graph, Pace, Service, Way, Work};
+use super::{Component, Inventory, Route, addresses, products};
+use crate::graph::{Graph, Pace, Service, Work};
 use crate::names::{distinct, valid};
-use crate::numbers::{list, listing};
+use crate::numbers::listing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use settings::Addresses;
+use links::Links;
+use settings::{Address, Addresses};
 use sharing::Sharing;
 use std::ops::Range;
 
@@ -28,57 +34,16 @@ use std::ops::Range;
 struct System<'i> {
     components: &'i [Component],
     roles: Vec<Role>,
-    workers: OrderedSet<usize>,
-    fronts: OrderedSet<usize>,
     /// The programs by what they are about: `cart` for `cart-service`.
     programs: OrderedMap<String, Vec<usize>>,
     directory: Directory,
     routing: Routing<'i>,
     addresses: Addresses<'i>,
     sharing: Sharing,
-    /// For each component, those whose addresses it uses.
-    addressed: Vec<OrderedSet<usize>>,
-    /// The same with the backends of its own configuration.
+    /// For each component, those that start before it.
+    awaited: Vec<OrderedSet<usize>>,
+    /// For each component, its backends and those whose addresses it uses.
     stated: Vec<OrderedSet<usize>>,
-}
-
-/// The components that take part in requests even if they are named like tools, because a program calls them.
-pub(super) fn addressed(components: &[Component]) -> OrderedSet<usize> {
-    let system = System::of(components, &[]);
-    let mut addressed = OrderedSet::new();
-    let mut routed = OrderedSet::new();
-    let mut programs = 0;
-    let mut dependents = vec![0; components.len()];
-    for place in system.places().filter(|place| components[*place].tool().is_none()) {
-        let called = system.stated[place].iter().copied();
-        if system.roles[place] == Role::Program {
-            programs += 1;
-            addressed.extend(called);
-            let mut needed = system.awaited(place);
-            needed.extend(system.addressed[place].iter().copied());
-            needed.iter().for_each(|other| dependents[*other] += 1);
-        } else {
-            routed.extend(called);
-        }
-    }
-    // A `registry` may hold gifts or images, and an `admin` may be a page for the staff. It is a tool if most programs
-    // or three need it, or if none does and its name is the usual one of the tool.
-    for place in system.places().filter(|place| products::may_be_registry(system.name(*place))) {
-        let name = system.name(place);
-        let is_usual = match products::may_be_monitor(name) {
-            true => name == "admin-server" && !routed.contains(&place),
-            false => !name.contains(['-', '_']),
-        };
-        let has_data = system.stated[place].iter().any(|other| system.is_store(*other));
-        if has_data && dependents[place] > 0 && !is_usual {
-            addressed.insert(place);
-        } else if dependents[place] >= 2 && 2 * dependents[place] > programs.min(5) {
-            addressed.remove(&place);
-        } else if dependents[place] > 0 || !is_usual {
-            addressed.insert(place);
-        }
-    }
-    addressed
 }
 
 /// For each component, the indexes and names of those that it has addresses of, and whether they are stores. Stores that run
@@ -94,63 +59,39 @@ pub(super) fn stated(components: &[Component]) -> Vec<Vec<(usize, String, bool)>
 
 /// The graph of an inventory in which all components take part in requests.
 pub(super) fn graph(mut inventory: Inventory) -> Graph {
-    let managed = System::of(&inventory.components, &[]).managed_stores();
+    let system = System::of(&inventory.components, &[]);
+    let unused = inventory.destinations().filter(|(_, weight)| *weight == 0);
+    let standbys = unused.flat_map(|(host, _)| system.directory.find(host, "")).collect();
+    let managed = system.managed_stores();
     let declared = inventory.components.len();
     inventory.components.extend(managed);
     let system = System::of(&inventory.components, &inventory.routes);
+    let links = Links::of(&system);
     let mut graph = Graph { about: inventory.about, calls_are_guessed: true, mesh: inventory.mesh, ..Graph::default() };
     let names = distinct(system.components.iter().map(|component| valid(&component.name, "service")));
     graph.about.extend(listing("Known only by their addresses, so set their instances", &names[declared..]));
     for (place, (component, name)) in system.components.iter().zip(names).enumerate() {
-        let role = system.roles[place];
-        let is_namesake = component.states_namespace
-            && name != valid(&component.name, "service")
-            && system.components.iter().any(|it| it.name == component.name && it.namespace != component.namespace);
-        let home = is_namesake.then(|| format!("This is {} in the namespace {}.", component.name, component.namespace));
-        let flags = products::serves_flags(&component.image).then(|| {
-            "Its callers are guessed to go on with default flags if it fails, so their calls are optional.".to_owned()
-        });
-        let names_product = products::protocol(&component.image).is_some() && component.has_container();
-        let has_replicas = component.failover().is_some() && component.instances > Some(1);
-        let is_doubtful = role.is_store()
-            && (names_product || has_replicas)
-            && products::may_use_store(&component.name, &component.image);
-        let doubt = is_doubtful.then(|| {
-            "Its image is guessed to be that of a store. If it is a program, take out `stateful` and any `database`, and add its calls.".to_owned()
-        });
-        graph.services.push(Service {
+        let mut service = Service {
+            notes: system.remarks(component, &name),
             name,
             known_as: component.name.clone(),
             instances: component.instances,
-            operation: component.operation.clone(),
-            notes: home.into_iter().chain(flags).chain(doubt).chain(component.notes.iter().cloned()).collect(),
-            origin: component.origin.clone(),
-            is_stateful: component.is_stateful(),
             called: system.routing.called(place).map(|to| to.policy).unwrap_or_default(),
-            failover: component.failover(),
-            is_opaque: component.is_opaque,
-            event_driven: component.is_event_driven(),
-            work: Work { time: Some(role.time()), errors: 0, stages: system.stages(place) },
+            work: Work { time: Some(system.roles[place].time()), errors: 0, stages: links.stages(place) },
             ..Service::default()
-        });
+        };
+        component.describe(&mut service);
+        graph.services.push(service);
     }
     let entries = system.routing.entered(&inventory.entries);
     let entered = entries.iter().map(|entry| entry.place).collect();
-    let too_little = system.too_little(&graph, &entered);
-    if !system.sharing.doubtful.is_empty() {
-        let lists = list(&Vec::from_iter(&system.sharing.doubtful));
-        graph.about.push(format!("Several services share these addresses, so who calls which is a guess: {lists}."));
-    }
-    system.guess_by_names(&mut graph);
-    let basis = system.note_evidence(&mut graph);
-    system.let_proxies_choose(&mut graph);
+    let too_little = system.too_little(&links, &entered, graph.mesh);
+    let title = "Several services share these addresses, so who calls which is a guess";
+    graph.about.extend(listing(title, &system.sharing.doubtful));
+    let basis = links.report(&mut graph);
     system.connect_consumers(&mut graph, &entered);
-    system.note_inner_proxies(&mut graph);
-    system.note_addresses_of_proxies(&mut graph);
-    system.note_unknown_hosts(&mut graph);
-    system.note_other_namespaces(&mut graph);
-    system.note_namesakes(&mut graph, &inventory.routes);
-    system.find_clients(&mut graph, &entries);
+    system.note_gaps(&mut graph, &inventory.routes);
+    system.find_clients(&mut graph, &entries, &standbys);
     graph.about.insert(0, too_little.unwrap_or(basis));
     let note = "A guess: set how often your clients ask.".to_owned();
     graph.pace = Pace { is_guess: true, per_thousand_seconds: 50_000, note };
@@ -158,39 +99,31 @@ pub(super) fn graph(mut inventory: Inventory) -> Graph {
 }
 
 impl<'i> System<'i> {
-    fn of(components: &'i [Component], all_routes: &'i [Route]) -> Self {
+    fn of(components: &'i [Component], routes: &'i [Route]) -> Self {
         let directory = Directory::of(components);
         let mut system = Self {
             components,
             roles: components.iter().map(Component::role).collect(),
-            workers: OrderedSet::new(),
-            fronts: OrderedSet::new(),
             programs: OrderedMap::new(),
-            routing: Routing::of(components, all_routes),
+            routing: Routing::of(components, routes),
             addresses: Addresses::of(components, &directory),
             directory,
             sharing: Sharing::default(),
-            addressed: Vec::new(),
+            awaited: Vec::new(),
             stated: Vec::new(),
         };
-        for (place, Component { name, is_consumer, .. }) in components.iter().enumerate() {
-            let is_program = system.roles[place] == Role::Program;
-            if *is_consumer || is_program && (system.takes_jobs(place) || products::is_worker(name)) {
-                system.workers.insert(place);
-            } else if is_program && products::is_front(name) {
-                system.fronts.insert(place);
+        for (place, component) in components.iter().enumerate() {
+            let topic = products::topic(&component.name);
+            if system.roles[place].is_program() && !topic.is_empty() {
+                system.programs.entry(topic).or_default().push(place);
             }
-            let subject = products::subject(name);
-            if is_program && !subject.is_empty() {
-                system.programs.entry(subject).or_default().push(place);
-            }
+            let awaited = component.depends_on.iter().flat_map(|host| system.find(host, place)).collect();
+            system.awaited.push(awaited);
         }
         system.sharing = Sharing::of(&system);
-        let addressed = |place| system.used_addresses(place).filter_map(|address| address.target).collect();
-        system.addressed = system.places().map(addressed).collect();
         for (place, component) in components.iter().enumerate() {
             let backends = component.backends.iter().flat_map(|backend| system.find(&backend.host, place));
-            let stated: OrderedSet<usize> = backends.chain(system.addressed[place].iter().copied()).collect();
+            let stated = backends.chain(system.used_addresses(place).filter_map(|address| address.target)).collect();
             system.stated.push(stated);
         }
         system
@@ -208,76 +141,24 @@ impl<'i> System<'i> {
         self.directory.find(host, &self.components[caller].namespace)
     }
 
-    /// What starts before a component.
-    fn awaited(&self, place: usize) -> OrderedSet<usize> {
-        self.components[place].depends_on.iter().flat_map(|host| self.find(host, place)).collect()
-    }
-
     fn is_store(&self, place: usize) -> bool {
         self.roles[place].is_store()
     }
 
-    fn is_worker(&self, place: usize) -> bool {
-        self.workers.contains(&place)
+    /// The addresses to which a component sends requests.
+    fn used_addresses(&self, place: usize) -> impl Iterator<Item = &Address<'i>> {
+        // The addresses that a store has are those of its peers.
+        let held = if self.is_store(place) { &[][..] } else { &self.addresses.held[place] };
+        let used = held.iter().filter(move |index| self.sharing.uses(place, **index));
+        used.map(|index| &self.addresses.all[*index]).filter(move |address| {
+            let is_store = address.target.is_some_and(|to| self.is_store(to));
+            let is_link = !self.roles[place].is_outermost() && !is_store && addresses::is_link(address.name);
+            address.target != Some(place) && !is_link
+        })
     }
+}
 
-    fn takes_jobs(&self, place: usize) -> bool {
-        let component = &self.components[place];
-        products::takes_jobs(&component.name, component.commands().next().unwrap_or_default())
-    }
-
-    fn is_front(&self, place: usize) -> bool {
-        self.fronts.contains(&place)
-    }
-
-    fn is_outermost(&self, place: usize) -> bool {
-        self.is_front(place) || self.roles[place] == Role::Proxy
-    }
-
-    /// Whether requests enter the system through a proxy, as they do not through a `payment-gateway`.
-    fn is_entrance(&self, place: usize) -> bool {
-        let Component { name, image, .. } = &self.components[place];
-        self.roles[place] == Role::Proxy
-            && (products::is_proxy_image(image) || products::is_proxy_image(name) || products::is_api_gateway(name))
-    }
-
-    /// Whether a component leaves the stores to those behind it. A front named `web` is often the whole application.
-    fn keeps_no_data(&self, place: usize) -> bool {
-        self.is_entrance(place) || products::is_user_interface(self.name(place))
-    }
-
-    /// A proxy sends each request to exactly one backend. The stores that it has are its own.
-    fn let_proxies_choose(&self, graph: &mut Graph) {
-        let programs = graph.services.iter().zip(&self.roles).filter(|(_, role)| **role == Role::Program);
-        let inner: OrderedSet<usize> =
-            programs.flat_map(|(service, _)| service.calls()).map(|call| call.to.service).collect();
-        for (place, service) in graph.services.iter_mut().enumerate() {
-            let component = &self.components[place];
-            let is_certain = component.is_proxy || self.is_entrance(place);
-            if self.roles[place] != Role::Proxy || !is_certain && inner.contains(&place) {
-                continue;
-            }
-            let calls: Vec<Call> = service.work.stages.drain(..).flatten().collect();
-            let has_programs = calls.iter().any(|call| !self.roles[call.to.service].is_store());
-            let filters: Vec<_> = component.backends.iter().filter(|backend| backend.is_filter).collect();
-            // A route may lead to the service of a filter too, but its share is multiplied by a weight.
-            let is_filter = |call: &Call| {
-                filters.iter().any(|filter| self.find(&filter.host, place).contains(&call.to.service))
-                    && call.share <= ALWAYS
-            };
-            let is_own = |call: &Call| {
-                is_filter(call) || has_programs && !component.is_proxy && self.roles[call.to.service].is_store()
-            };
-            let (stores, mut backends): (Vec<Call>, Vec<Call>) = calls.into_iter().partition(is_own);
-            let all: u128 = backends.iter().map(|call| u128::from(call.share)).sum();
-            for call in &mut backends {
-                call.share = (u128::from(call.share) * u128::from(ALWAYS) / all.max(1)) as u64;
-                call.way = Way::OneOf;
-            }
-            service.work.stages = stores.into_iter().map(|call| vec![call]).collect();
-            if !backends.is_empty() {
-                service.work.stages.push(backends);
-            }
-        }
-    }
+/// The item, if there is exactly one.
+fn only(mut places: impl Iterator<Item = usize>) -> Option<usize> {
+    places.next().filter(|_| places.next().is_none())
 }

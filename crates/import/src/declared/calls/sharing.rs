@@ -4,7 +4,7 @@
 //! say whom it calls. Only the outermost readers are taken to call the programs in such a list.
 
 use super::System;
-use crate::declared::{Component, products};
+use crate::declared::evidence::Role;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// What a group of addresses has in common.
@@ -41,6 +41,7 @@ impl Sharing {
 
     /// Decides who uses the addresses of a list, each given by its index and its target.
     fn add(&mut self, system: &System<'_>, list: &List<'_>, addresses: &[(usize, usize)]) {
+        let System { roles, awaited, .. } = system;
         let holders = addresses.iter().flat_map(|(index, _)| &system.addresses.all[*index].holders);
         let readers: OrderedSet<usize> = holders.copied().filter(|place| !system.is_store(*place)).collect();
         let named: OrderedSet<usize> = addresses.iter().map(|(_, target)| *target).collect();
@@ -56,52 +57,42 @@ impl Sharing {
         if is_of_all && (programs >= 2 || named.len() >= 2 && readers.len() >= 3) {
             self.doubtful.insert(name);
         }
-        let readers_that = |fits: &dyn Fn(usize) -> bool| -> OrderedSet<usize> {
-            readers.iter().copied().filter(|place| fits(*place)).collect()
-        };
-        let fronts = readers_that(&|place| system.is_front(place));
-        let gateways = readers_that(&|place| products::is_facade(system.name(place)));
-        let proxies = readers_that(&|place| {
-            let Component { name, image, .. } = &system.components[place];
-            products::is_proxy_image(image) || products::is_proxy_image(name)
-        });
-        let unnamed = readers_that(&|place| !named.contains(&place) && !system.is_worker(place));
-        let outermost = [&gateways, &fronts].into_iter().find(|places| !places.is_empty()).unwrap_or(&unnamed);
-        let with_data = readers_that(&|place| !system.keeps_no_data(place));
-        let awaited: OrderedMap<usize, _> = readers.iter().map(|place| (*place, system.awaited(*place))).collect();
+        let those =
+            |fits: &dyn Fn(usize) -> bool| OrderedSet::from_iter(readers.iter().copied().filter(|it| fits(*it)));
+        let layers = [
+            those(&|place| roles[place] == Role::Gateway),
+            those(&|place| roles[place].is_front()),
+            those(&|place| !named.contains(&place) && !roles[place].is_background()),
+        ];
+        let outermost = layers.into_iter().find(|layer| !layer.is_empty()).unwrap_or_default();
+        let proxies = those(&|place| roles[place] == Role::Proxy);
+        let with_data = those(&|place| roles[place].keeps_data());
         for (index, target) in addresses {
-            let waiting = readers_that(&|place| awaited[&place].contains(target));
-            let users = if !is_of_all {
+            let role = roles[*target];
+            let waiting = those(&|place| awaited[place].contains(target));
+            // The only database of a list is that of all its readers, whatever its name.
+            let is_one_of_many = || named.iter().any(|other| other != target && roles[*other] == role);
+            let owner = || system.owner(*target).filter(|owner| readers.contains(owner) && is_one_of_many());
+            let users = match (is_of_all, role.is_store()) {
                 // A proxy that is started from the image of the application gets its settings too.
-                match (system.is_store(*target), readers.contains(target) && !proxies.is_empty()) {
-                    (true, _) => readers_that(&|place| !proxies.contains(&place)),
-                    (false, true) => proxies.iter().chain(&waiting).copied().collect(),
-                    (false, false) => continue,
+                (false, true) => those(&|place| !proxies.contains(&place)),
+                (false, false) if readers.contains(target) && !proxies.is_empty() => {
+                    proxies.iter().chain(&waiting).copied().collect()
                 }
-            } else if system.is_store(*target) {
-                let owner = system.owner(*target).filter(|owner| readers.contains(owner));
-                // The only database of a list is that of all its readers, whatever its name.
-                let is_one_of_many =
-                    named.iter().any(|other| other != target && system.roles[*other] == system.roles[*target]);
-                match owner.filter(|_| is_one_of_many) {
+                (false, false) => continue,
+                (true, true) => match owner() {
                     Some(owner) => [owner].into(),
                     // If most readers start after the store, the others are known not to need it.
-                    None if 2 * waiting.len() > with_data.len() => {
-                        let follows = |place| awaited[&place].iter().any(|other| waiting.contains(other));
-                        readers_that(&|place| {
-                            with_data.contains(&place) && (waiting.contains(&place) || follows(place))
-                        })
-                    }
+                    None if 2 * waiting.len() > with_data.len() => those(&|place| {
+                        let mut before = awaited[place].iter().chain([&place]);
+                        with_data.contains(&place) && before.any(|other| waiting.contains(other))
+                    }),
                     None => with_data.clone(),
-                }
-            } else if system.is_front(*target) {
-                proxies.clone()
-            } else if programs < 2 || named_readers == 0 {
-                continue;
-            } else if gateways.contains(target) {
-                fronts.iter().chain(&proxies).copied().collect()
-            } else {
-                outermost.clone()
+                },
+                _ if role.is_front() => proxies.clone(),
+                _ if programs < 2 || named_readers == 0 => continue,
+                _ if role == Role::Gateway => those(&|place| roles[place].is_outermost()),
+                _ => outermost.clone(),
             };
             self.users.insert(*index, users);
         }

@@ -60,6 +60,10 @@ pub struct Config {
     /// rest on it. It changes nothing in a run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub guessed: Vec<Guessed>,
+    /// The queues, services and calls that an import has made up or has only weak evidence for, as in ["mail-queue", "cart -> db"]. It
+    /// changes nothing in a run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unconfirmed: Vec<String>,
     /// Who makes the calls of services: their own "library" (the default), a "sidecar" for each instance, a "node-proxy" that some share, or a
     /// "gateway" for all, as in "sidecar" or { place = "sidecar", time = "1ms" }.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -86,6 +90,7 @@ impl Default for Config {
             zones: 1,
             machines: None,
             guessed: Vec::new(),
+            unconfirmed: Vec::new(),
             mesh: None,
             tracing: None,
             on_call: None,
