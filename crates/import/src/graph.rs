@@ -318,6 +318,11 @@ impl Graph {
         self.calls_mut().filter(|call| call.policy.profile == mesh).for_each(|call| call.policy.profile = None);
     }
 
+    /// The machines to which services are pinned. A scenario numbers them from 1 in this order.
+    pub(super) fn machines(&self) -> OrderedSet<&str> {
+        self.services.iter().filter_map(|service| service.operation.machine.as_deref()).collect()
+    }
+
     /// The service that most others wait for. Of two, the one that calls others tells more.
     pub(super) fn busiest(&self) -> usize {
         let mut callers = vec![0_u64; self.services.len()];

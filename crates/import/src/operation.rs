@@ -21,6 +21,41 @@ pub(super) struct Operation {
     pub(super) scale: Option<Scale>,
     /// How a pod stops, if Kubernetes runs it.
     pub(super) pod: Option<Shutdown>,
+    /// How its pods are replaced, where that differs from the default of a Deployment.
+    pub(super) rollout: Option<Rollout>,
+    /// The name of the machine to which all its pods are pinned.
+    pub(super) machine: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Rollout {
+    pub(super) recreate: bool,
+    pub(super) max_surge: Amount,
+    pub(super) max_unavailable: Amount,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Amount {
+    Instances(u32),
+    Share(Share),
+}
+
+impl Default for Rollout {
+    fn default() -> Self {
+        let quarter = Amount::Share(Share::from_ppm(250_000));
+        Self { recreate: false, max_surge: quarter, max_unavailable: quarter }
+    }
+}
+
+impl Rollout {
+    fn written(self) -> String {
+        let amount = |amount| match amount {
+            Amount::Instances(count) => Some(count.to_string()),
+            Amount::Share(share) => Some(quoted(share)),
+        };
+        let bounds = [("max_surge", amount(self.max_surge)), ("max_unavailable", amount(self.max_unavailable))];
+        if self.recreate { quoted("recreate") } else { table(&pairs(bounds)) }
+    }
 }
 
 /// How a pod stops, where that differs from the defaults.
@@ -91,6 +126,7 @@ impl Operation {
                 if self.has_no_limit { "cores" } else { "cpu_limit" },
                 self.millicores.map(|cores| format!("\"{cores}m\"")),
             ),
+            ("rollout", self.rollout.map(Rollout::written)),
             ("startup", self.startup.map(quoted)),
             ("probe", self.probe.map(Probe::written)),
             ("scale", self.scale.map(|scale| scale.written(instances))),

@@ -152,6 +152,9 @@ fn services(out: &mut String, graph: &Graph, sizes: &Sizes, places: &Places) {
     if graph.services.iter().any(|service| service.operation.pod.is_some()) {
         comment(out, "How long callers go on asking a pod that is gone, `known_after`, is a guess.");
     }
+    for (machine, number) in graph.machines().iter().zip(1..) {
+        comment(out, &format!("Machine {number} is {machine}."));
+    }
     let replicated = graph.services.iter().filter(|service| service.is_stateful && service.instances > Some(1));
     let kinds = Vec::from_iter(replicated.map(failover));
     for (_, remark) in REPLICAS.iter().filter(|(kind, _)| kinds.contains(kind)) {
@@ -254,6 +257,8 @@ fn fields(graph: &Graph, place: usize, sizes: &Sizes, places: &Places) -> Vec<(&
         fields.push(("blocking", Value::Plain("false".to_owned())));
     }
     fields.extend(service.operation.written(instances).into_iter().map(|(key, value)| (key, Value::Plain(value))));
+    let machine = service.operation.machine.as_ref().and_then(|own| graph.machines().iter().position(|it| it == own));
+    fields.extend(machine.map(|index| ("machine", Value::Plain((index + 1).to_string()))));
     fields.extend(times(&service.work, sizes.computing[place]));
     fields.extend(work(graph, &service.work, places));
     if service.is_stateful {

@@ -344,8 +344,7 @@ impl<'c> Topology<'c> {
             most: release.0.most.unwrap_or(Share::from_ppm(500_000)).max(release.0.step.unwrap_or(Share::NEVER)),
             failures: release.0.failures,
             sticky: release.0.sticky,
-            surge: release.0.surge,
-            missing: release.0.missing,
+            rollout: table.replacing(),
         });
         let probe = table.probing();
         let scale = table.scale.as_ref().map(|scale| &scale.0);

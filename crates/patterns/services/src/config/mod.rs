@@ -14,6 +14,7 @@ mod processor;
 pub(super) mod products;
 mod profile;
 mod queues;
+mod rollout;
 mod timeout;
 pub mod tracing;
 mod vary;
@@ -37,6 +38,7 @@ pub use platform::{Database, Guessed, Memory, OwnLoad, Platform, Shutdown};
 pub use processor::{Cores, Warmup};
 pub use profile::{CallProfile, ProbeProfile, ScaleProfile, ServiceProfile};
 pub use queues::MessageQueue;
+pub use rollout::{Amount, Rollout};
 
 /// Settings of a graph of services.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
@@ -191,6 +193,9 @@ faultlab_scenario::settings! {
         /// When a new version comes, as in "20s" or { at = "20s", drain = "5s" }.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub release: Option<Brief<Release>>,
+        /// How a release replaces the instances, as in "recreate" or { max_surge = 1, max_unavailable = 0 }. It starts no release.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub rollout: Option<Brief<Rollout>>,
         /// After which time instances fail until they are restarted, as in { after = { mean = "10m" } }: never.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub breaks: Option<Breaks>,
@@ -211,6 +216,9 @@ faultlab_scenario::settings! {
         /// The machine of each instance, as in [1, 1, 2]. If left out, the instances are spread over the machines of their zones.
         #[serde(skip_serializing_if = "Vec::is_empty")]
         pub machines: Vec<u32>,
+        /// The machine to which all its instances are pinned, also those that start later. They lie in the zone of that machine.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub machine: Option<u32>,
         /// Makes the first instance a primary and the others its replicas, as in { failover = "30s", reads = ["select"] }.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub database: Option<Database>,
@@ -270,12 +278,14 @@ impl Service {
             probe: None,
             scale: None,
             release: None,
+            rollout: None,
             breaks: None,
             healing: None,
             directory: None,
             platform: None,
             shutdown: None,
             machines: Vec::new(),
+            machine: None,
             database: None,
             stateful: None,
             load: None,
@@ -298,11 +308,12 @@ impl Service {
     pub fn places(&self) -> u32 {
         let most = self.scale.as_ref().map_or(self.instances, |scale| scale.0.max.max(self.instances));
         let most = self.healing.as_ref().map_or(most, |healing| healing.most().max(most));
+        let (beyond, missing) = self.replacing().bounds(most);
         let surge = |release: &Brief<Release>| match release.0.step {
             Some(_) => most,
             None if self.needs_fresh_places() => most,
             // The successors of those that may be missing start while these still drain.
-            None => part(most, release.0.surge.max(release.0.missing)).max(1),
+            None => part(most, beyond.max(missing)).max(1),
         };
         most.saturating_add(self.release.as_ref().map_or(0, surge))
     }

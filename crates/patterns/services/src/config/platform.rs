@@ -2,7 +2,7 @@
 
 use super::brief::brief_settings;
 use super::operations::Probe;
-use super::{ProbeProfile, Service};
+use super::{Amount, ProbeProfile, Rollout, Service};
 use faultlab_core::engine::{Bytes, Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -153,6 +153,18 @@ impl Service {
         self.shutdown.map(|shutdown| shutdown.0).or(self.platform.map(|_| Shutdown::default()))
     }
 
+    /// How a release replaces its instances: as its `rollout` says, or else as that release does.
+    pub(crate) fn replacing(&self) -> Rollout {
+        let release = self.release.unwrap_or_default().0;
+        let [max_surge, max_unavailable] = [release.surge, release.missing].map(Amount::Share);
+        self.rollout.map_or(Rollout { recreate: false, max_surge, max_unavailable }, |rollout| rollout.0)
+    }
+
+    /// The zone of an instance, counted from 0.
+    pub(crate) fn zone(&self, place: u32, zones: u32) -> u32 {
+        self.machine.map_or(place, |machine| machine - 1) % zones
+    }
+
     /// How long an instance still serves when a release stops it.
     pub(crate) fn drain(&self) -> Span {
         let of_release = self.release.as_ref().map(|release| release.0.drain).filter(|drain| !drain.is_zero());
@@ -162,8 +174,10 @@ impl Service {
     /// Whether a release could fill a place again before callers know that its instance has gone. They would reach the new one at once,
     /// although it has another address.
     pub(crate) fn needs_fresh_places(&self) -> bool {
-        let Some(release) = self.release.as_ref().filter(|release| release.0.step.is_none()) else { return false };
-        let is_in_place = release.0.surge == Share::NEVER && self.platform.is_none();
+        if self.release.is_none_or(|release| release.0.step.is_some()) {
+            return false;
+        }
+        let is_in_place = self.replacing().bounds(1).0 == Share::NEVER && self.platform.is_none();
         !is_in_place && self.known_after > self.drain() + self.startup.min
     }
 

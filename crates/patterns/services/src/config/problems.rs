@@ -156,7 +156,7 @@ impl Found<'_> {
             );
         }
         if let Some(release) = &table.release {
-            self.release(name, &release.0);
+            self.release(name, &release.0, table.rollout.is_some());
         }
         if table.scale.as_ref().is_some_and(|scale| scale.0.max < table.instances) {
             let max = table.scale.as_ref().map_or(0, |scale| scale.0.max);
@@ -237,7 +237,7 @@ impl Found<'_> {
     }
 
     /// Settings of a release that contradict each other, or do nothing.
-    fn release(&mut self, name: &str, release: &Release) {
+    fn release(&mut self, name: &str, release: &Release, has_rollout: bool) {
         let usual = Release::default();
         let shifts = release.step.is_some();
         let needs_step = [
@@ -249,6 +249,10 @@ impl Found<'_> {
         for (setting, _) in needs_step.into_iter().filter(|(_, is_set)| *is_set && !shifts) {
             let message = format!("`{setting}` does nothing: without `step` the new version gets no share of its own");
             found.push((message, "add `step`, such as step = \"10%\", or leave the setting out"));
+        }
+        if has_rollout && (release.surge, release.missing) != (usual.surge, usual.missing) {
+            let message = "`surge` and `missing` do nothing: the `rollout` of the service takes their place";
+            found.push((message.to_owned(), "set `max_surge` and `max_unavailable` there"));
         }
         if shifts && release.canary.is_none() {
             let message = "the new version gets more requests after each check, but no time from check to check is set";

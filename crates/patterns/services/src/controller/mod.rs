@@ -24,6 +24,7 @@ mod spec;
 
 use super::bugs::Bug;
 use super::calls::Calls;
+use super::config::Rollout;
 use super::events::NodeEvent;
 use super::fixed::Fixed;
 use super::healing::guard::{self, Guard};
@@ -88,10 +89,7 @@ pub struct ReleasePlan {
     pub failures: u32,
     /// Whether each user stays with a version.
     pub sticky: bool,
-    /// The share of instances that there may be beyond those that are needed.
-    pub surge: Share,
-    /// The share that may be missing.
-    pub missing: Share,
+    pub rollout: Rollout,
 }
 
 /// What a controller knows of a place for an instance.

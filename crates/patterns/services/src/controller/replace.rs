@@ -16,7 +16,10 @@ impl Controller {
         let rollout = Rollout::new(self.wanted as usize);
         match self.plan.release {
             Some(release) if release.step.is_some() => rollout.with_bounds(Share::ALWAYS, Share::NEVER),
-            Some(release) => rollout.with_bounds(release.surge, release.missing),
+            Some(release) => {
+                let (surge, missing) = release.rollout.bounds(self.wanted);
+                rollout.with_bounds(surge, missing)
+            }
             None => rollout,
         }
     }
@@ -46,6 +49,13 @@ impl Controller {
         if self.stage == Stage::Shift {
             // The old instances stay until the new ones have passed. Only those go that the autoscaler no longer wants and that leave no room.
             return if new < self.wanted as usize { self.rollout().next(&instances) } else { Step::Wait };
+        }
+        if new == 0 && self.plan.release.is_some_and(|release| release.rollout.recreate && release.step.is_none()) {
+            match instances.iter().position(|instance| *instance != Instance::Gone) {
+                Some(old) => return Step::Stop(old),
+                None if self.known.contains(&Known::Stopping) => return Step::Wait,
+                None => {}
+            }
         }
         match self.plan.bug {
             Some(Bug::StopsTooMany) => self.rollout().with_bounds(Share::NEVER, Share::ALWAYS).next(&instances),

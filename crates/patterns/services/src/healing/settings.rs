@@ -387,7 +387,7 @@ pub fn problems(name: &str, table: &Service, config: &Config) -> Vec<SettingProb
             Action::RollBack if table.release.is_none() => {
                 Some(("there is no release to roll back".into(), "add `release`, or choose another action"))
             }
-            Action::LeaveZone if config.zones < 2 || table.instances < 2 => {
+            Action::LeaveZone if config.zones < 2 || table.instances < 2 || table.machine.is_some() => {
                 let message = "all instances lie in one zone, so it cannot be left".into();
                 Some((message, "set `zones` in [config] and have instances in two of them"))
             }

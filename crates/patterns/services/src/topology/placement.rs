@@ -10,7 +10,8 @@ impl Topology<'_> {
     /// Gives each instance a region such as `zone-2`, or `zone-2/machine-5`.
     pub(super) fn place_on_machines(&self, cluster: &mut Cluster<Msg>) {
         let zones = self.config.zones;
-        if zones == 1 && self.config.machines.is_none() {
+        let has_pins = self.config.services.values().any(|table| table.machine.is_some());
+        if zones == 1 && self.config.machines.is_none() && !has_pins {
             return;
         }
         let mut infos: Vec<_> = cluster.infos_mut().collect();
@@ -19,9 +20,10 @@ impl Topology<'_> {
                 continue;
             }
             for (place, node) in (0..).zip(self.instances(service)) {
-                let zone = place % zones + 1;
                 // A sidecar runs beside its instance.
-                let machine = self.machine(self.owner(service).unwrap_or(service), place);
+                let owner = self.owner(service).unwrap_or(service);
+                let zone = self.table(owner).zone(place, zones) + 1;
+                let machine = self.machine(owner, place);
                 let machine = machine.map(|machine| format!("/machine-{machine}")).unwrap_or_default();
                 infos[node.index()].region = Some(format!("zone-{zone}{machine}"));
             }
@@ -31,10 +33,11 @@ impl Topology<'_> {
     /// The machine of an instance, counted from 1. The instances of a service take the machines of their zone in turn, and each service
     /// begins one further than that before it in the alphabet. So a service keeps its machines when calls change.
     fn machine(&self, service: u32, place: u32) -> Option<u32> {
-        let (machines, zones) = (self.config.machines?, self.config.zones);
-        if let Some(machine) = self.table(service).machines.get(place as usize) {
+        let table = self.table(service);
+        if let Some(machine) = table.machine.as_ref().or(table.machines.get(place as usize)) {
             return Some(*machine);
         }
+        let (machines, zones) = (self.config.machines?, self.config.zones);
         let name = self.names[service as usize];
         let before = self.names.iter().filter(|other| **other < name && !crate::mesh::is_proxy(self.config, other));
         let zone = place % zones;

@@ -35,7 +35,9 @@ pub(super) struct Ways<'t, 'c> {
 impl<'t, 'c> Ways<'t, 'c> {
     /// The routes of the node that is the `place`-th of its kind, and an instance of a service or not.
     pub(super) fn new(topology: &'t Topology<'c>, place: u32, service: Option<u32>) -> Self {
-        let zone = place % topology.config.zones;
+        let zones = topology.config.zones;
+        let owner = service.map(|service| topology.table(topology.owner(service).unwrap_or(service)));
+        let zone = owner.map_or(place % zones, |table| table.zone(place, zones));
         let headers = topology.headers(service);
         let is_broker =
             service.is_some_and(|service| topology.config.queues.contains_key(topology.names[service as usize]));
@@ -141,7 +143,7 @@ impl<'t, 'c> Ways<'t, 'c> {
         let balancing = settings.balancer.unwrap_or(Balancing::RoundRobin);
         let places = to.len();
         let zones = self.topology.config.zones;
-        let in_zones: Vec<u32> = (0..places as u32).map(|place| place % zones).collect();
+        let in_zones: Vec<u32> = (0..places as u32).map(|place| table.zone(place, zones)).collect();
         let plan = calls::Plan {
             service,
             list,

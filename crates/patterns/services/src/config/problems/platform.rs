@@ -38,6 +38,15 @@ impl Found<'_> {
 
     fn machines(&mut self, name: &str, table: &Service) {
         let path = ["config", "services", name, "machines"];
+        if let Some(machine) = table.machine {
+            let pin = ["config", "services", name, "machine"];
+            if !table.machines.is_empty() {
+                self.at(&pin, "`machine` places all instances, and `machines` does too", "leave one of them out");
+            } else if !(1..=self.config.machines.unwrap_or(u32::MAX)).contains(&machine) {
+                let help = "choose one from 1 to the number of `machines` in [config]";
+                self.at(&pin, format!("there is no machine {machine}"), help);
+            }
+        }
         let zones = self.config.zones.max(1);
         for (index, machine) in (0..).zip(&table.machines) {
             let all = self.config.machines.unwrap_or(0);
