@@ -141,7 +141,7 @@ pub(super) fn leads_to_other(name: &str, value: &str, own: &str) -> bool {
 pub(super) fn prefers_first(url: &str) -> bool {
     let scheme = url.split_once("://").map_or("", |(scheme, _)| scheme);
     let is_balanced = url.to_lowercase().replace('_', "").contains("loadbalance") || has(scheme, "replication");
-    has(scheme, "postgres postgresql mysql mariadb") && !is_balanced
+    super::products::has_one_writer(scheme) && !is_balanced
 }
 
 /// Whether a host has a full name in a domain that is not that of a cluster or of Docker.

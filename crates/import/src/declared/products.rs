@@ -61,6 +61,7 @@ pub(crate) struct Patterns {
     pub(super) registry: Pattern,
     pub(super) own_entrance: Pattern,
     pub(super) pages_folder: Pattern,
+    pub(crate) own_protocol: Pattern,
     pub(crate) platform_namespace: Pattern,
     pub(crate) ingress_controller: Pattern,
     pub(crate) control_plane: Pattern,
@@ -177,10 +178,14 @@ pub(crate) fn usual_port(name: &str) -> Option<u16> {
     product(store(name)?)?.port
 }
 
+pub(super) fn has_one_writer(name: &str) -> bool {
+    product(name).is_some_and(|product| product.one_writer)
+}
+
 /// How a database gets a new primary, if only one of its instances takes writes.
 pub(super) fn failover(name: &str, image: &str) -> Option<Failover> {
     let Patterns { leaderless, readers, fails_over, .. } = patterns();
-    let has_primary = product(repository(image).1)?.one_writer && !leaderless.matches(image) && !readers.matches(name);
+    let has_primary = has_one_writer(repository(image).1) && !leaderless.matches(image) && !readers.matches(name);
     has_primary.then(|| if fails_over.matches(image) { Failover::Automatic } else { Failover::Manual })
 }
 

@@ -3,7 +3,7 @@
 //! | module | what it reads |
 //! |---|---|
 //! | `workloads`, `services`, `called` | Deployments and their like, the Services that select them, and those that they name |
-//! | `pods`, `settings`, `volumes`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
+//! | `pods`, `placement`, `settings`, `volumes`, `dapr`, `autoscalers`, `injection` | how a workload runs, which addresses it has, and in which mesh it is |
 //! | `ingress`, `controllers`, `gateway_api`, `istio`, `linkerd` | how it is reached; `matching` has what their routes share |
 //!
 //! `environments` chooses among files for production and for staging. `harmless.txt` lists the fields that cannot affect calls.
@@ -19,6 +19,7 @@ mod injection;
 mod istio;
 mod linkerd;
 mod matching;
+mod placement;
 mod pods;
 mod services;
 mod settings;

@@ -2,7 +2,7 @@
 
 use super::called::{self, Called};
 use super::{Manifests, Object};
-use crate::declared::{Component, Fact};
+use crate::declared::{Component, Fact, patterns};
 use crate::document::Node;
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
@@ -60,13 +60,11 @@ pub(super) fn main_port(service: &Object) -> Option<&Node> {
 
 /// Whether a port is that of a store or a broker with a protocol of its own, which a sidecar only passes on.
 pub(super) fn has_own_protocol(port: &Node) -> bool {
-    const NAMES: &str =
-        "amqp amqps cql kafka memcache memcached mongo mongodb mqtt mysql nats postgres postgresql redis";
     let text = |key| port.at(key).and_then(Node::peek).unwrap_or_default();
     let store = text("port").parse().ok().and_then(crate::declared::store_at);
     // Elasticsearch speaks HTTP.
     store.is_some_and(|store| store != "elasticsearch")
-        || ["name", "appProtocol"].into_iter().any(|key| words::last_is(text(key), NAMES))
+        || ["name", "appProtocol"].into_iter().any(|key| patterns().own_protocol.matches(text(key)))
 }
 
 /// Whether one of these ports is for more than metrics.

@@ -4,7 +4,7 @@ use super::injection::{ISTIO, Meshes};
 use super::istio::{Subset, is_opaque};
 use super::services::{self, Services, has_all};
 use super::settings::Maps;
-use super::{KNATIVE, Manifests, Object, annotation, autoscalers, called, controllers, dapr, linkerd, pods};
+use super::{KNATIVE, Manifests, Object, annotation, autoscalers, called, controllers, dapr, linkerd, placement, pods};
 use crate::declared::{
     Component, Fact, Inventory, first_label, hosts, is_load_generator, is_product, is_tool_image, is_worker, patterns,
 };
@@ -267,6 +267,8 @@ fn component(
         sources: autoscaler.into_iter().chain([object]).map(|source| Rc::clone(&source.node)).collect(),
         ..Component::default()
     };
+    component.operation.rollout = placement::rollout(object);
+    component.operation.machine = placement::machine(pod);
     let same = admitted.and_then(|it| pods::containers(it).find(|it| it.text_at("name") == main.text_at("name")));
     let limit = || pods::millicores(same?, "resources.limits.cpu");
     component.operation.millicores = component.operation.millicores.or_else(limit);
@@ -318,6 +320,8 @@ fn join(service: &mut Component, mut version: Component, name: &str) {
             "{own} and {other} run different products, but one Service selects both. Here they are one."
         ));
     }
+    // Versions on different machines are not lost together.
+    service.operation.machine.take_if(|machine| version.operation.machine.as_ref() != Some(machine));
     if version.mesh != service.mesh {
         service.notes.push(format!("The pods of {other} have a sidecar here only if those of {own} do."));
     }

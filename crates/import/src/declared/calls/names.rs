@@ -56,10 +56,11 @@ impl Links<'_, '_> {
     /// A store that nothing calls belongs to the program with its name, to the only one that could have it, or to those
     /// with its name in a setting, as in `STORAGE=minio|bucket`.
     fn uncalled_stores(&self) -> Vec<(usize, usize)> {
-        let System { components, roles, stated, .. } = self.system;
+        let System { components, roles, .. } = self.system;
         let programs = || self.system.places().filter(|place| roles[*place].is_program());
         // A program that is told of one store would be told of the others.
-        let backend = only(programs().filter(|place| roles[*place].keeps_data())).filter(|it| stated[*it].is_empty());
+        let is_untold = |place: &usize| self.system.used_addresses(*place).all(|address| address.target.is_none());
+        let backend = only(programs().filter(|place| roles[*place].keeps_data())).filter(is_untold);
         let mut calls = Vec::new();
         for store in self.roots().into_iter().filter(|root| roles[*root].is_store()) {
             let names_it = |(name, value): &(String, String)| {
@@ -86,7 +87,9 @@ impl Links<'_, '_> {
         let gateway = only(self.system.places().filter(|place| roles[*place] == Role::Gateway));
         let mut calls = Vec::new();
         if let Some(gateway) = gateway.filter(is_idle) {
-            let routed = backends.clone().filter(|it| !patterns().own_entrance.matches(components[*it].program()));
+            let apart = [&patterns().own_entrance, &patterns().registry];
+            let routed =
+                backends.clone().filter(|it| !apart.iter().any(|kind| kind.matches(components[*it].program())));
             calls.extend(routed.map(|backend| (gateway, backend)));
         }
         if let Some(front) = only(uncalled(Role::is_front)) {
