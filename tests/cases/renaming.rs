@@ -16,7 +16,7 @@ const ORDINARY: &str = "admin admin-server registry gift-registry discovery conf
 
 /// Names that suggest a role. They count only while no program has the address of the service.
 const CONVENTIONAL: &str = "worker mail-worker scheduler consumer cron migrate backup seed logger monitoring load \
-    traffic loadgenerator flower frontend portal storefront payment-gateway auth-proxy router lb users-db";
+    traffic loadgenerator flower frontend portal storefront payment-gateway auth-proxy router lb";
 
 const DRAWS: usize = 2;
 

@@ -35,10 +35,11 @@ pub(crate) fn found<'p>(name: &str, phrases: &'p str) -> impl Iterator<Item = &'
     if name.contains(char::is_uppercase) && name.contains(char::is_lowercase) {
         name_in_words += &words_of_camel_case(name);
     }
-    phrases.split_whitespace().filter(move |phrase| {
-        name_in_words.match_indices(phrase).any(|(at, _)| {
-            let rest = name_in_words[at + phrase.len()..].trim_start_matches(|letter: char| letter.is_ascii_digit());
-            name_in_words[..at].ends_with('-') && rest.split_once('-').is_some_and(|(end, _)| JOINED.contains(&end))
+    let starts = Vec::from_iter(name_in_words.match_indices('-').map(|(at, _)| at + 1));
+    phrases.split_ascii_whitespace().filter(move |phrase| {
+        starts.iter().filter_map(|start| name_in_words[*start..].strip_prefix(phrase)).any(|rest| {
+            let rest = rest.trim_start_matches(|letter: char| letter.is_ascii_digit());
+            rest.split_once('-').is_some_and(|(end, _)| JOINED.contains(&end))
         })
     })
 }
@@ -62,7 +63,7 @@ pub(crate) fn relaxed(name: &str) -> String {
 /// Whether a name is one of these, and nothing more.
 pub(crate) fn is(name: &str, names: &str) -> bool {
     let name = words(name);
-    names.split_whitespace().any(|known| name.trim_matches('-') == known)
+    names.split_ascii_whitespace().any(|known| name.trim_matches('-') == known)
 }
 
 /// Whether a name ends in one of these, perhaps followed by one of [`SUFFIXES`].
@@ -70,7 +71,7 @@ pub(crate) fn ends_with(name: &str, phrases: &str) -> bool {
     let name = words(name);
     let name = name.trim_end_matches('-');
     let ends = |name: &str| {
-        phrases.split_whitespace().filter_map(|end| name.strip_suffix(end)).any(|rest| rest.ends_with('-'))
+        phrases.split_ascii_whitespace().filter_map(|end| name.strip_suffix(end)).any(|rest| rest.ends_with('-'))
     };
     ends(name) || name.rsplit_once('-').is_some_and(|(rest, last)| is(last, SUFFIXES) && ends(rest))
 }

@@ -140,7 +140,7 @@ impl Component {
     /// What it is, by the facts of its readers and those of the table of products.
     pub(super) fn verdict(&self) -> Verdict {
         let Self { name, image, listens, .. } = self;
-        let mut facts = Vec::from_iter(self.is_proxy.then(|| Fact::is(Role::Proxy, Rank::Configured, "it has routes")));
+        let mut facts = Vec::from_iter(self.is_proxy.then(Fact::proxy));
         facts.extend(&self.facts);
         facts.extend((self.instances == Some(0)).then(|| Fact::absent("switched off with 0 replicas")));
         let command = self.commands().next().unwrap_or_default();
@@ -182,9 +182,9 @@ impl Component {
         folder.unwrap_or(repository(&self.image).1)
     }
 
-    /// Whether the address of a registry can mean it, and not what stands behind it.
-    pub(crate) fn may_be_registry(&self) -> bool {
-        !self.role().is_proxy()
+    /// Whether the address of a registry means it. A gateway only passes requests on, and many programs have one port.
+    pub(crate) fn may_be_registry(&self, host: &str) -> bool {
+        !self.role().is_proxy() && (!host.contains('#') || patterns().registry.matches(&self.name))
     }
 
     pub(super) fn serves_flags(&self) -> bool {

@@ -118,6 +118,10 @@ impl Fact {
         Self::is(Role::Absent, Rank::Configured, source)
     }
 
+    pub(crate) fn proxy() -> Self {
+        Self::is(Role::Proxy, Rank::Configured, "it has routes")
+    }
+
     /// The configuration of a program has no server.
     pub(crate) fn consumer() -> Self {
         Self::is(Role::Job, Rank::Configured, "it only reads messages")
@@ -125,7 +129,7 @@ impl Fact {
 }
 
 #[derive(PartialEq)]
-pub(super) struct Verdict {
+pub(crate) struct Verdict {
     pub(super) role: Role,
     /// Why it takes no part in requests.
     pub(super) left_out: Option<&'static str>,

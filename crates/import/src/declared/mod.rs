@@ -144,8 +144,7 @@ impl Inventory {
 
     /// Leaves out what takes no part in requests, and says so.
     fn leave_out_bystanders(&mut self) {
-        calls::add_facts(&mut self.components);
-        let verdicts = Vec::from_iter(self.components.iter().map(Component::verdict));
+        let verdicts = calls::add_facts(&mut self.components);
         // If nothing else is there, these are what the files are about.
         if verdicts.iter().all(|verdict| verdict.left_out.is_some()) {
             if self.components.iter().any(|component| component.instances == Some(0)) {

@@ -12,6 +12,9 @@ pub(super) const DATABASE: &str = "database";
 static TABLE: LazyLock<Table> =
     LazyLock::new(|| toml::from_str(include_str!("products.toml")).expect("every test reads the table"));
 
+/// Those of all products, so that a text is split into its words only once.
+static ALL_NAMES: LazyLock<String> = LazyLock::new(|| TABLE.product.iter().flat_map(|it| [&it.names, " "]).collect());
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Table {
@@ -83,7 +86,8 @@ pub(crate) struct Pattern {
 impl Pattern {
     pub(crate) fn matches(&self, text: &str) -> bool {
         let has = |text: &str, list: &str| has(text, list) || list.ends_with("PRODUCT") && product(text).is_some();
-        let by = |list: &str, test: &dyn Fn(&str, &str) -> bool| !list.is_empty() && test(text, list);
+        let by =
+            |list: &str, test: &dyn Fn(&str, &str) -> bool| !list.is_empty() && !text.is_empty() && test(text, list);
         (by(&self.has, &has) || by(&self.is, &is) || by(&self.last, &last_is) || by(&self.ends, &ends_with))
             && (self.with.is_empty() || by(&self.with, &has))
             && !by(&self.unless, &has)
@@ -103,7 +107,8 @@ pub(crate) fn repository(image: &str) -> (&str, &str) {
 }
 
 fn product(text: &str) -> Option<&'static Product> {
-    TABLE.product.iter().find(|product| has(text, &product.names))
+    let name = words::found(text, &ALL_NAMES).next()?;
+    TABLE.product.iter().find(|product| product.names.split(' ').any(|own| own == name))
 }
 
 /// What the table is asked about.
@@ -123,7 +128,7 @@ pub(super) fn facts(Subject { name, image, command, is_built, listens }: Subject
     let Patterns { client, relay, .. } = patterns();
     // The image counts more than the name, as in a `postgres-lb` that runs HAProxy.
     let named = |text| product(text).filter(|_| !client.matches(text));
-    let published = || TABLE.product.iter().find(|product| is(publisher, &product.names));
+    let published = || TABLE.product.iter().find(|product| product.names.split(' ').any(|name| name == publisher));
     let known = named(image).or_else(published).or_else(|| named(name));
     let known = known.filter(|it| !it.role.is_store() || !relay.matches(name) && !relay.matches(image));
     let mut facts = Vec::from_iter(known.map(|it| Fact::is(it.role, Rank::Configured, "it is a known product")));

@@ -173,6 +173,9 @@ fn program(name: &str, root: &Setting, has_port: bool) -> Component {
         root.at(key).ignore("the files of its module apply here, whichever it names");
     }
     let guess = "A guess: it only reads messages. If it also answers requests, set its `server.port`.";
+    let is_gateway = root.at("spring.cloud.gateway.routes").is_own();
+    let facts =
+        [is_registry.then(|| Fact::absent(REGISTRY)), is_consumer.then(Fact::consumer), is_gateway.then(Fact::proxy)];
     let aliases = [name.to_owned(), port_alias(port.unwrap_or(8080))];
     Component {
         name: name.to_owned(),
@@ -207,7 +210,7 @@ fn leave_out_registries(root: &Setting, inventory: &mut Inventory) {
         let mut named =
             inventory.components.iter_mut().filter(|other| other.name == host || other.aliases.contains(&host));
         // The address may also be that of a gateway before the registry.
-        if let Some(registry) = named.find(|other| other.may_be_registry()) {
+        if let Some(registry) = named.find(|other| other.may_be_registry(&host)) {
             registry.facts.push(Fact::absent(REGISTRY));
         }
     }

@@ -2,7 +2,7 @@
 
 use super::System;
 use crate::declared::Component;
-use crate::declared::evidence::{Fact, Rank, Role};
+use crate::declared::evidence::{Fact, Rank, Role, Verdict};
 use crate::declared::products::patterns;
 
 /// A service that turns out to be a program may prove the same of the next. Each round reads all settings again.
@@ -11,20 +11,23 @@ const MAX_ROUNDS: usize = 4;
 /// So many programs must need a service before it can be a registry.
 const MIN_MEMBERS: usize = 3;
 
-pub(crate) fn add_facts(components: &mut [Component]) {
+/// Adds these facts to the components, and returns what each then is.
+pub(crate) fn add_facts(components: &mut [Component]) -> Vec<Verdict> {
+    let mut verdicts = Vec::from_iter(components.iter().map(Component::verdict));
     for _ in 0..MAX_ROUNDS {
-        let before = Vec::from_iter(components.iter().map(Component::verdict));
         let system = System::of(components, &[]);
-        let callers = system.places().filter(|place| before[*place].left_out.is_none() && !system.is_store(*place));
+        let callers = system.places().filter(|place| verdicts[*place].left_out.is_none() && !system.is_store(*place));
         for (place, fact) in system.facts(callers) {
             if !components[place].facts.contains(&fact) {
                 components[place].facts.push(fact);
             }
         }
-        if components.iter().map(Component::verdict).eq(before) {
+        let before = std::mem::replace(&mut verdicts, components.iter().map(Component::verdict).collect());
+        if verdicts == before {
             break;
         }
     }
+    verdicts
 }
 
 impl System<'_> {
@@ -64,6 +67,7 @@ impl System<'_> {
         let mut needed = self.stated[to].iter().chain(&self.awaited[to]);
         self.roles[to].is_program()
             && !needed.any(|other| self.is_store(*other) && self.roles[*other] != Role::Broker)
-            && (is_meant(self.components[to].program()) || addresses.any(|address| is_meant(address.key)))
+            && (is_meant(self.components[to].program())
+                || addresses.any(|address| address.key.rsplit_once('_').is_some_and(|(subject, _)| is_meant(subject))))
     }
 }
