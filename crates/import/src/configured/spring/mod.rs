@@ -186,11 +186,7 @@ fn program(name: &str, root: &Setting, has_port: bool) -> Component {
         reads_messages: stores::only_consumes(root),
         notes: Vec::from_iter((is_consumer && has_server).then(|| guess.to_owned())),
         is_reactive: is_reactive(root),
-        facts: is_registry
-            .then(|| Fact::absent(REGISTRY))
-            .into_iter()
-            .chain(is_consumer.then(Fact::consumer))
-            .collect(),
+        facts: facts.into_iter().flatten().collect(),
         ..Component::default()
     }
 }

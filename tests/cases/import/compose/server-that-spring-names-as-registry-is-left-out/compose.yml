@@ -1,0 +1,3 @@
+services:
+  shop: {image: acme/shop}
+  atlas: {image: acme/atlas}
