@@ -1,8 +1,9 @@
 //! The graph that every notation becomes, before it is written as a scenario.
 
+use super::declared::Rank;
 use super::numbers::listing;
 use super::operation::Operation;
-use super::policy::Policy;
+use super::policy::{Failures, Limit, Policy};
 use super::{Ignored, Recorded};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -32,6 +33,8 @@ pub(super) struct Graph {
     pub(super) has_times: bool,
     /// Whether it is only known that calls are made, and not how often or whether requests need them.
     pub(super) calls_are_guessed: bool,
+    /// The calls that no address states, by the places of the caller and of the called.
+    pub(super) weak_calls: OrderedMap<(usize, usize), Rank>,
     /// Whether each retry was recorded as a call of its own.
     pub(super) counts_attempts: bool,
     /// Whether recorded calls are left out already, because they form cycles.
@@ -79,9 +82,19 @@ pub(super) struct Service {
     pub(super) instances: Option<u64>,
     /// Whether it works on other requests while it waits for the answers to its calls.
     pub(super) event_driven: bool,
+    pub(super) rejections: Option<Rejections>,
     /// What it does for a request that names no endpoint.
     pub(super) work: Work,
     pub(super) endpoints: Vec<Endpoint>,
+}
+
+/// What a recording shows of a rate limit: answers such as 429.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Rejections {
+    /// How many requests the service got for one of a client, retries included.
+    pub(super) requests: f64,
+    /// The share of them that it rejected.
+    pub(super) share: f64,
 }
 
 /// Who makes a replica of a database its primary.
@@ -220,6 +233,20 @@ impl Call {
 }
 
 impl Service {
+    pub(super) fn set_rejections(&mut self, rejections: Rejections) {
+        self.rejections = Some(rejections);
+        self.notes.push(format!(
+            "It rejected {:.1}% of its requests, as with the status 429. Unless a file states its `limit`, that is a guess which \
+             rejects as many. Take it out if the real one holds for each client.",
+            rejections.share * 100.0
+        ));
+    }
+
+    /// The share of its requests that its rate limit lets in.
+    pub(super) fn admits(&self) -> f64 {
+        1.0 - self.rejections.map_or(0.0, |rejections| rejections.share)
+    }
+
     /// What it does for each kind of request.
     pub(super) fn works(&self) -> impl Iterator<Item = &Work> {
         std::iter::once(&self.work).chain(self.endpoints.iter().map(|endpoint| &endpoint.work))
@@ -313,6 +340,21 @@ impl Graph {
         }
         let mesh = self.mesh;
         self.calls_mut().filter(|call| call.policy.profile == mesh).for_each(|call| call.policy.profile = None);
+    }
+
+    /// Gives services the limits that their rejections stand for. Proxies eject for 5xx, so these answers must eject no instance.
+    pub(super) fn add_limits(&mut self, limits: &[Option<Limit>]) {
+        for (service, limit) in self.services.iter_mut().zip(limits) {
+            service.operation.limit = service.operation.limit.or(*limit);
+        }
+        for call in self.calls_mut().filter(|call| limits.get(call.to.service).is_some_and(Option::is_some)) {
+            call.policy.eject_on = call.policy.eject_on.or(Failures::named(&["refused", "reset", "timeout", "error"]));
+        }
+    }
+
+    /// The machines to which services are pinned. A scenario numbers them from 1 in this order.
+    pub(super) fn machines(&self) -> OrderedSet<&str> {
+        self.services.iter().filter_map(|service| service.operation.machine.as_deref()).collect()
     }
 
     /// The service that most others wait for. Of two, the one that calls others tells more.

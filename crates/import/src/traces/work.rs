@@ -80,7 +80,7 @@ pub(super) fn of_visits(tally: &Tally, unseen: Option<&Answers>, target: impl Fn
         turns.retain(|stage| !choice.contains(&stage[0]));
     }
     let (unseen_calls, unseen_failures) = unseen.map_or((0, 0), |peer| (peer.calls, peer.failed));
-    let errors = errors(tally.failed_alone() + unseen_failures, tally.visits + unseen_calls);
+    let errors = errors(tally.failed_alone() + unseen_failures, tally.admitted() + unseen_calls);
     Work { time: Some(takes(tally.times())), errors, stages }
 }
 
@@ -137,8 +137,9 @@ pub(super) fn policy(habit: &Habit) -> Policy {
         let wait = quantile(&habit.waits, 50);
         // A scenario doubles its wait with each retry, unless that has a bound.
         let grows = quantile(&habit.later_waits, 50) > wait + wait / 2;
-        let most = (!grows && !habit.later_waits.is_empty()).then(|| length(wait));
-        policy.backoff = (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, jitter: false });
+        let most = if grows || habit.later_waits.is_empty() { Backoff::default().most } else { length(wait) };
+        policy.backoff =
+            (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, ..Backoff::default() });
     }
     if have_timeout(&habit.timeouts, &habit.successes) {
         policy.timeout = Some(length(quantile(&habit.timeouts, 50)));

@@ -2,19 +2,13 @@
 //!
 //! Most files say little: a service is a name and what it calls. [`topology`](super::topology) makes the cluster from it.
 
-pub(super) mod brief;
-pub mod calls;
 mod curve;
 mod load;
-pub mod operations;
 mod platform;
-mod policies;
 pub(super) mod problems;
 mod processor;
 pub(super) mod products;
-mod profile;
 mod queues;
-mod timeout;
 pub mod tracing;
 mod vary;
 
@@ -23,6 +17,8 @@ use super::healing::settings::{Breaks, Directory, Healing};
 use super::mesh::settings::Mesh;
 use brief::{Brief, brief_settings};
 use calls::{Call, CallSettings, Limit, Stage};
+pub(super) use faultlab_architecture::brief;
+use faultlab_architecture::timeout;
 use faultlab_core::engine::{Share, Span, SpanRange};
 use faultlab_scenario::Latency;
 use operations::{Probe, Release, Scale};
@@ -32,11 +28,15 @@ use std::collections::BTreeMap;
 use tracing::{OnCall, Tracing};
 
 pub use curve::Curve;
+pub use faultlab_architecture::profile::{CallProfile, ProbeProfile, ScaleProfile, ServiceProfile};
+pub use faultlab_architecture::rollout::{Amount, Rollout};
+pub use faultlab_architecture::{calls, operations};
 pub use load::{Load, Popularity};
-pub use platform::{Database, Guessed, Memory, OwnLoad, Platform, Shutdown};
+pub use operations::Shutdown;
+pub use platform::{Database, Guessed, Memory, OwnLoad, Platform};
 pub use processor::{Cores, Warmup};
-pub use profile::{CallProfile, ProbeProfile, ScaleProfile, ServiceProfile};
 pub use queues::MessageQueue;
+pub use rollout::{Amount, Rollout};
 
 /// Settings of a graph of services.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
@@ -60,6 +60,10 @@ pub struct Config {
     /// rest on it. It changes nothing in a run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub guessed: Vec<Guessed>,
+    /// The queues, services and calls that an import has made up or has only weak evidence for, as in ["mail-queue", "cart -> db"]. It
+    /// changes nothing in a run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unconfirmed: Vec<String>,
     /// Who makes the calls of services: their own "library" (the default), a "sidecar" for each instance, a "node-proxy" that some share, or a
     /// "gateway" for all, as in "sidecar" or { place = "sidecar", time = "1ms" }.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -86,6 +90,7 @@ impl Default for Config {
             zones: 1,
             machines: None,
             guessed: Vec::new(),
+            unconfirmed: Vec::new(),
             mesh: None,
             tracing: None,
             on_call: None,
@@ -186,6 +191,9 @@ faultlab_scenario::settings! {
         /// When a new version comes, as in "20s" or { at = "20s", drain = "5s" }.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub release: Option<Brief<Release>>,
+        /// How a release replaces the instances, as in "recreate" or { max_surge = 1, max_unavailable = 0 }. It starts no release.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub rollout: Option<Brief<Rollout>>,
         /// After which time instances fail until they are restarted, as in { after = { mean = "10m" } }: never.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub breaks: Option<Breaks>,
@@ -206,6 +214,9 @@ faultlab_scenario::settings! {
         /// The machine of each instance, as in [1, 1, 2]. If left out, the instances are spread over the machines of their zones.
         #[serde(skip_serializing_if = "Vec::is_empty")]
         pub machines: Vec<u32>,
+        /// The machine to which all its instances are pinned, also those that start later. They lie in the zone of that machine.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub machine: Option<u32>,
         /// Makes the first instance a primary and the others its replicas, as in { failover = "30s", reads = ["select"] }.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub database: Option<Database>,
@@ -231,6 +242,19 @@ impl Default for Service {
 }
 
 impl Service {
+    /// The defaults of a product; without one, ours.
+    fn of(profile: Option<ServiceProfile>) -> Self {
+        let ours = Self { profile, ..Self::ours() };
+        match profile {
+            None => ours,
+            Some(ServiceProfile::GoZero) => {
+                Self { queue: 10_000, blocking: false, shed: Some(Shedding::GoZero), ..ours }
+            }
+            Some(ServiceProfile::GrpcGo) => Self { queue: u32::MAX, blocking: false, ..ours },
+            Some(ServiceProfile::Tomcat) => Self { workers: 200, queue: 8_192 - 200 + 100, cancellable: false, ..ours },
+        }
+    }
+
     /// The defaults where no product is named.
     fn ours() -> Self {
         Self {
@@ -265,12 +289,14 @@ impl Service {
             probe: None,
             scale: None,
             release: None,
+            rollout: None,
             breaks: None,
             healing: None,
             directory: None,
             platform: None,
             shutdown: None,
             machines: Vec::new(),
+            machine: None,
             database: None,
             stateful: None,
             load: None,
@@ -293,11 +319,12 @@ impl Service {
     pub fn places(&self) -> u32 {
         let most = self.scale.as_ref().map_or(self.instances, |scale| scale.0.max.max(self.instances));
         let most = self.healing.as_ref().map_or(most, |healing| healing.most().max(most));
+        let (beyond, missing) = self.replacing().bounds(most);
         let surge = |release: &Brief<Release>| match release.0.step {
             Some(_) => most,
             None if self.needs_fresh_places() => most,
             // The successors of those that may be missing start while these still drain.
-            None => part(most, release.0.surge.max(release.0.missing)).max(1),
+            None => part(most, beyond.max(missing)).max(1),
         };
         most.saturating_add(self.release.as_ref().map_or(0, surge))
     }

@@ -4,10 +4,11 @@ mod clusters;
 mod routes;
 
 use super::upstream::Upstream;
-use super::{EXTRA_CALL, MAX_ITEMS, ROUTE, Replicas, Source, component};
+use super::{EXTRA_CALL, MAX_ITEMS, ROUTE, Replicas, Source, Version, component};
 use crate::Refusal;
 use crate::declared::{Backend, Component};
 use crate::document::{Harmless, Ledger, Node};
+use crate::numbers::clamped;
 use crate::policy::{Failures, Limit, NO_TIMEOUT, Policy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -20,7 +21,12 @@ struct Reader<'n> {
     backends: Vec<Backend>,
 }
 
-pub(super) fn read(source: &Source, replicas: Replicas, ledger: &mut Ledger) -> Result<Component, Refusal> {
+pub(super) fn read(
+    source: &Source,
+    version: Option<Version>,
+    replicas: Replicas,
+    ledger: &mut Ledger,
+) -> Result<Component, Refusal> {
     let root = &source.documents[0];
     let clusters = below(&[root], "~static_resources.clusters").into_iter();
     let clusters = clusters.filter_map(|cluster| Some((cluster.text_at("name")?, cluster))).collect();
@@ -65,6 +71,10 @@ pub(super) fn read(source: &Source, replicas: Replicas, ledger: &mut Ledger) -> 
         } else if clusters::has_uneven_hosts(cluster, replicas) {
             cluster.ignore_at("type", "each address of a host gets a share in Envoy, and here each host does");
         }
+    }
+    // Before 1.28 Envoy ejected one host whatever the greatest share was.
+    for eject in reader.backends.iter_mut().filter_map(|backend| backend.policy.eject.as_mut()) {
+        eject.always_one = eject.always_one.or(version.filter(|version| *version < [1, 28]).map(|_| true));
     }
     let ports = listeners
         .iter()
@@ -190,5 +200,6 @@ fn local_limit(config: &Node) -> Option<Limit> {
     let tokens = bucket.number_at("~tokens_per_fill").unwrap_or(1);
     let hourly =
         (u128::from(tokens) * 3_600_000_000_000).checked_div(bucket.length_at("~fill_interval")?.as_nanos().into())?;
-    Some(Limit { rate: format!("{hourly}/h").parse().ok()?, burst: bucket.number_at("~max_tokens")?, kind: None })
+    let burst = clamped(bucket.number_at("~max_tokens")?).max(1);
+    Some(Limit { rate: format!("{hourly}/h").parse().ok()?, burst, ..Limit::default() })
 }

@@ -4,11 +4,14 @@ use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, is_simulated, 
 use super::super::{Replicas, all};
 use super::{Section, Settings};
 use crate::document::Node;
-use crate::operation::Probe;
+use crate::numbers::clamped;
+use crate::operation::{CONNECTS_ONLY, Probe};
 use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, Pool};
+use faultlab_architecture::profile::ProbeProfile;
 use faultlab_core::engine::Span;
 
-pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstream {
+/// `is_random` says which balancer is the default.
+pub(super) fn read(name: &str, section: &Section, is_random: bool, replicas: Replicas) -> Upstream {
     let settings = &section.settings;
     let (mut servers, options): (Vec<Server>, Vec<Settings>) = servers(section, replicas).into_iter().unzip();
     for server in &servers {
@@ -34,9 +37,12 @@ pub(super) fn read(name: &str, section: &Section, replicas: Replicas) -> Upstrea
     }
     let active = servers.iter().zip(&options).filter(|(server, _)| server.priority == 0 && server.weight > 0);
     let active: Vec<&Settings> = active.map(|(_, options)| options).collect();
+    // Only round robin is simulated with weights, and it gives the servers the same shares.
+    let is_even = servers.iter().filter(|server| server.priority == 0).all(|server| server.weight == servers[0].weight);
+    let default = (is_random && is_even && active.len() > 1).then_some("least-of-two");
     let policy = Policy {
         timeout: settings.time("timeout-server").or(Some(NO_TIMEOUT)),
-        balancer: settings.get("balance").and_then(|balance| balance.parsed(balancer)).flatten(),
+        balancer: settings.get("balance").and_then(|balance| balance.parsed(balancer)).unwrap_or(default),
         slow_start,
         ..retries(settings, active.len()).or(limits(settings, &active).unwrap_or_default())
     };
@@ -129,7 +135,7 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
     server.text("check").filter(|check| *check == "on")?;
     let asks = ["option-httpchk", "tcp-check", "option-mysql-check", "option-pgsql-check", "option-redis-check"];
     if asks.iter().all(|key| settings.get(key).is_none()) {
-        server.get("check")?.ignore(Probe::CONNECTS_ONLY);
+        server.get("check")?.ignore(CONNECTS_ONLY);
     }
     let every = server.time("inter").unwrap_or(Span::from_secs(2));
     let timeout = settings.time("timeout-check").unwrap_or(every);
@@ -137,12 +143,11 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
         settings.get("timeout-check")?.ignore("a simulated check ends before the next one begins");
     }
     Some(Probe {
-        profile: Some("haproxy"),
         every,
         timeout: timeout.min(every),
-        failures: server.number("fall").unwrap_or(3),
-        successes: server.number("rise").unwrap_or(2),
-        restarts: false,
+        failures: server.number("fall").map_or(3, clamped),
+        successes: server.number("rise").map_or(2, clamped),
+        ..Probe::of(Some(ProbeProfile::Haproxy))
     })
 }
 
@@ -156,7 +161,7 @@ fn limits(settings: &Settings, servers: &[&Settings]) -> Option<Policy> {
     let mut policy = Policy { at_once_each: limit_of_each(&limits), ..Policy::default() };
     policy.limit_connections(limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add)?, None);
     let wait = settings.time("timeout-queue").or_else(|| settings.time("timeout-connect"));
-    Some(Policy { pool: policy.pool.map(|pool| Pool { wait: wait.or(pool.wait), ..pool }), ..policy })
+    Some(Policy { pool: policy.pool.map(|pool| Pool { wait: wait.unwrap_or(pool.wait), ..pool }), ..policy })
 }
 
 fn retries(settings: &Settings, servers: usize) -> Policy {
@@ -184,7 +189,7 @@ fn retries(settings: &Settings, servers: usize) -> Policy {
         retries: settings.number("retries").or(Some(3)),
         retry_on: Some(retry_on),
         retry_elsewhere: is_redispatched.then_some(true),
-        backoff: pauses.then_some(Backoff { first: pause, most: Some(pause), jitter: false }),
+        backoff: pauses.then_some(Backoff { first: pause, most: pause, ..Backoff::default() }),
         ..Policy::default()
     }
 }

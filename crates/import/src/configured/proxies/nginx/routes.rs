@@ -7,7 +7,9 @@ use super::{precedence, upstreams};
 use crate::declared::{Backend, Component};
 use crate::document::Node;
 use crate::names::file_name;
+use crate::numbers::clamped;
 use crate::policy::{Failures, Limit, Policy};
+use faultlab_architecture::calls::LimitKind;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 
@@ -44,11 +46,6 @@ pub(super) fn proxy(http: &Node, stream: Option<&Node>, addresses: Replicas) -> 
         reader.visit(context, addresses);
     }
     let mut proxy = component("nginx", reader.backends, &reader.listens);
-    if proxy.backends.iter().any(|backend| backend.policy.eject.is_some()) {
-        let note = "`eject` stands for `max_fails`. Unlike nginx, it also counts errors of the application, and asks all \
-                    servers again when none is left. Set its `panic` to \"0%\" to see \"no live upstreams\".";
-        proxy.notes.push(note.to_owned());
-    }
     let mut by_rate = OrderedMap::new();
     for zone in reader.zones.iter().flatten() {
         if !std::ptr::eq(*by_rate.entry(zone.at("rate").and_then(Node::peek)).or_insert(*zone), *zone) {
@@ -176,7 +173,9 @@ impl<'n> Reader<'n> {
         upstream.is_tcp = is_stream;
         let (zone, limit) = self.limit().unzip();
         self.zones.push(zone);
-        let policy = Policy { limit, ..self.policy(module, is_stream, upstream.servers) };
+        let mut policy = Policy { limit, ..self.policy(module, is_stream, upstream.servers) };
+        let retried = policy.retry_on.filter(|_| policy.retries > Some(0));
+        policy.eject_on = upstream.policy.eject.map(|_| Failures::counted_by_nginx(retried));
         self.backends.extend(upstream.backends(ROUTE, policy));
     }
 
@@ -260,11 +259,11 @@ impl<'n> Reader<'n> {
                 zone.ignore("nginx has this rate for each virtual host, and here they may share it");
             }
             request.dismiss_at("zone");
-            let burst = request.number_at("burst").unwrap_or(0);
+            let burst = request.number_at("burst").map_or(0, clamped);
             // A burst comes on top of the one request that is always let through.
             Some(match request.flag_at("nodelay").is_none() && burst > 0 {
-                true => (zone, Limit { rate, burst, kind: Some("leaky-bucket") }),
-                false => (zone, Limit { rate, burst: burst.saturating_add(1), kind: None }),
+                true => (zone, Limit { rate, burst, kind: LimitKind::LeakyBucket }),
+                false => (zone, Limit { rate, burst: burst.saturating_add(1), kind: LimitKind::TokenBucket }),
             })
         }));
         limits.order_by_key(|(_, limit)| limit.rate);

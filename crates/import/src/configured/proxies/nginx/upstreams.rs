@@ -4,6 +4,7 @@ use super::super::upstream::{MAX_SERVERS, Server, Upstream, host, is_simulated, 
 use super::super::{Replicas, all};
 use super::syntax::time;
 use crate::document::Node;
+use crate::numbers::{clamped, percent};
 use crate::policy::{Ejection, Policy};
 use faultlab_core::engine::Span;
 
@@ -88,14 +89,15 @@ fn ejection(servers: &[Server]) -> Option<Ejection> {
     for other in servers.iter().filter(|server| rule(server) != (failures, rest) && is_simulated(server, servers)) {
         other.report("it has the `max_fails` and `fail_timeout` of the first server here");
     }
-    // nginx fails all requests once every server is out, but it counts no error of the application. A scenario counts those too, so a
-    // few of them would make up an outage unless it asked all servers again.
     (failures > 0 && !rest.is_zero()).then_some(Ejection {
-        failures: Some(failures),
+        failures: Some(clamped(failures)),
         rest: Some(rest),
         longest: Some(rest),
-        most_percent: Some(100),
-        panic_percent: Some(1),
+        most: Some(percent(100)),
+        // With "no live upstreams" nginx fails each request.
+        panic: Some(percent(0)),
+        // It forgets failures only after a success, so a server that returns is out again with the next one.
+        probation: (failures > 1).then_some(true),
         ..Ejection::default()
     })
 }

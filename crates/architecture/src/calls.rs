@@ -2,7 +2,6 @@
 
 use super::brief::{Brief, Short};
 use super::profile::CallProfile;
-use crate::message::Failure;
 use faultlab_core::engine::{Share, Span};
 use faultlab_policy::calling::{self, Jitter};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -21,7 +20,6 @@ macro_rules! call_settings {
         /// How services are called, by clients and by each other. What is left out has the default that its text names.
         #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
-        #[non_exhaustive]
         pub struct CallSettings {
             $($(#[$doc])+ #[serde(skip_serializing_if = "Option::is_none")] pub $field: Option<$kind>,)*
         }
@@ -29,7 +27,6 @@ macro_rules! call_settings {
         /// One call that a request needs.
         #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
         #[serde(deny_unknown_fields)]
-        #[non_exhaustive]
         pub struct Call {
             /// The service, one of its endpoints, or a queue: "orders" or "orders/pay".
             #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -62,7 +59,7 @@ macro_rules! call_settings {
             }
 
             /// The same call, made in this way.
-            pub(in super::super) fn with(self, settings: &CallSettings) -> Self {
+            pub fn with(self, settings: &CallSettings) -> Self {
                 Self { $($field: settings.$field.clone(),)* ..self }
             }
         }
@@ -93,8 +90,7 @@ call_settings! {
     retry_on: Vec<Failure>;
     /// Whether a retry avoids the instance that has just failed: false.
     retry_elsewhere: bool;
-    /// How long it waits before it asks again, as in "25ms" or { first = "25ms", most = "1s" }: not at all. Each wait is twice as
-    /// long as the one before.
+    /// How long it waits before it asks again, as in "25ms" or { first = "25ms", most = "1s" }: not at all.
     backoff: Brief<Backoff>;
     /// The most retries as a share of the requests, as in "10%" or { share = "20%", least = "10/s" }: no bound.
     budget: Brief<Budget>;
@@ -120,6 +116,8 @@ call_settings! {
     /// After how many failures in a row a caller leaves out an instance, as in 5 or { failures = 5, rest = "30s", most = "10%" }: never.
     /// {} takes the defaults of the `profile`.
     eject: Brief<Ejection>;
+    /// Which kinds of failure count for `eject`, as in ["refused", "timeout"]: all. The others count as successes.
+    eject_on: Vec<Failure>;
     /// How many calls of a service a caller has open at once; it fails the others immediately: no bound.
     at_once: u32;
     /// With how many open requests a caller passes over an instance, as long as another has fewer: never.
@@ -175,17 +173,17 @@ impl CallSettings {
         all
     }
 
-    pub(crate) fn is_grpc(&self) -> bool {
+    pub fn is_grpc(&self) -> bool {
         matches!(self.profile, Some(CallProfile::GoZero | CallProfile::GrpcGo))
     }
 
     /// The waits between tries to connect. Those of gRPC grow and spread in its own way.
-    pub(crate) fn waits_to_reconnect(&self) -> Option<calling::Backoff> {
+    pub fn waits_to_reconnect(&self) -> Option<calling::Backoff> {
         let Brief(backoff) = self.reconnect?;
         if !self.is_grpc() {
             return Some(backoff.policy());
         }
-        let waits = backoff.policy().with_factor(160);
+        let waits = Backoff { factor: backoff.factor.or("1.6".parse().ok()), ..backoff }.policy();
         Some(if backoff.jitter { waits } else { waits.with_jitter(Jitter::Around(Share::from_ppm(200_000))) })
     }
 

@@ -1,12 +1,32 @@
 //! The settings of single policies: balancers, retries, breakers, ejection and rate limits.
 
 use super::brief::{Short, brief_settings, number_or_text};
-use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Factor, Rate, Share, Span};
 use faultlab_policy::calling::{self, Choose, Jitter, Rates, Recent};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
+
+/// Why an attempt has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Failure {
+    /// The connection was refused: the instance is down, or not ready. It has not seen the request.
+    Refused,
+    /// The connection was reset: the instance crashed or stopped while it had the request.
+    Reset,
+    /// No answer came in time.
+    Timeout,
+    /// The instance turned the request down: it is full, sheds load or has reached a limit (HTTP 503 or 429).
+    Overloaded,
+    /// The application has failed, or a call that it needs (HTTP 500).
+    Error,
+}
+
+impl Failure {
+    pub const ALL: &'static [Self] = &[Self::Refused, Self::Reset, Self::Timeout, Self::Overloaded, Self::Error];
+}
 
 /// Which instance is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
@@ -70,19 +90,24 @@ pub enum Throttling {
 brief_settings! {
     /// How long a caller waits before it asks again.
     pub struct Backoff, as in "\"25ms\" or { first = \"25ms\", most = \"1s\" }" {
-        /// The first wait. Each later one is twice as long.
+        /// The first wait.
         first: Span = Span::from_millis(25);
         /// The longest wait of all.
         most: Span = Span::from_secs(10);
         /// Whether a random part of each wait is left out, so that callers do not come back together.
         jitter: bool = false;
+        /// How many times as long each wait is as the one before: 2.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Option<f64>")]
+        factor: Option<Factor> = None;
     }
 }
 
 impl Backoff {
-    pub(crate) fn policy(self) -> calling::Backoff {
+    pub fn policy(self) -> calling::Backoff {
         let jitter = if self.jitter { Jitter::Full } else { Jitter::None };
-        calling::Backoff::exponential(self.first, self.most).with_jitter(jitter)
+        let percent = self.factor.map_or(200, |factor| (factor.as_thousandths() / 10).try_into().unwrap_or(u32::MAX));
+        calling::Backoff::exponential(self.first, self.most).with_factor(percent).with_jitter(jitter)
     }
 }
 
@@ -170,7 +195,7 @@ impl Breaker {
         self.failure_rate.is_some() || self.slow_call.is_some()
     }
 
-    pub(crate) fn policy(self) -> calling::Breaker {
+    pub fn policy(self) -> calling::Breaker {
         if !self.counts_rates() {
             return calling::Breaker::new(self.failures, self.rest);
         }
@@ -272,7 +297,7 @@ impl Ejection {
         }
     }
 
-    pub(crate) fn policy(self) -> calling::Ejection {
+    pub fn policy(self) -> calling::Ejection {
         let mut rules = calling::Ejection::default();
         rules.in_a_row = self.failures.unwrap_or(rules.in_a_row);
         rules.first = self.rest.unwrap_or(rules.first);
