@@ -94,7 +94,7 @@ fn an_import_keeps_its_corrections_and_gets_cures_for_its_own_files() {
     let import = |file| place.run(&["import", "k.yaml", "--corrections", file, "--out", "s.toml"]);
     assert!(import("wrong.toml").exits(code::BAD_INPUT).err.contains("wrong.toml:2"));
     import("c.toml").exits(code::PASSED);
-    let out = place.run(&["impact", "s.toml", "--no-files"]).exits(code::PASSED).out;
+    let out = place.run(&["impact", "s.toml", "--no-files", "--verbose"]).exits(code::PASSED).out;
     for line in ["# Deployment web", "spec: {replicas: 2}", "lifecycle: {preStop: {sleep: {seconds: 5}}}", "Guessed"] {
         assert!(out.contains(line), "{line} in {out}");
     }

@@ -124,3 +124,17 @@ fn a_run_that_is_cut_off_at_its_violation_has_the_same_violation() {
     assert_eq!(seen(&cut), seen(&whole));
     assert!(cut.stats.events < whole.stats.events);
 }
+
+/// Without its settings the file would be shorter, and have five servers and three clients.
+#[test]
+fn no_node_is_added_for_a_shorter_file() {
+    let file = "title = 'T'\npattern = 'raft'\nduration = '10s'\nconfig = { nodes = 3, bug = 'double-vote' }\nworkload.clients = 1\n\
+        nemesis = { kinds = ['crash', 'partition'] }\nnetwork.latency = '5ms..80ms'";
+    let mut seeded = (1..100).map(|seed| load(&format!("seed = {seed}\n{file}")));
+    let failing =
+        seeded.find(|it| it.run(&RunOptions::default()).violations().any(|(name, _)| name == "election-safety"));
+    let (_, text) = shrunk(&*failing.unwrap());
+    let small = load(&text);
+    let clients = small.nodes().iter().filter(|(_, is_client)| *is_client).count();
+    assert!(clients <= 1 && small.nodes().len() - clients <= 3, "{text}");
+}

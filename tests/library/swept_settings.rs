@@ -143,3 +143,14 @@ fn a_setting_explains_each_violation_that_a_scenario_shows_without_a_bug() {
     }
     assert_eq!(unexplained, [""; 0]);
 }
+
+/// A lock that lives for 64 s would outlast the job, and also the time for which a restarted server waits.
+#[test]
+fn a_change_that_gives_a_lock_two_holders_is_not_a_cure() {
+    let file = "title = 'T'\npattern = 'redlock'\nduration = '60s'\nworkload.clients = 2\n\
+        config = { servers = 3, fsync = false, ttl = '8s', work = '50s', restart_delay = '9s' }\n\
+        fault = [{ at = '5s', for = '1s', crash = 'r1' }, { at = '25s', for = '1s', crash = 'r2' }]";
+    let scenario = faultlab_scenario::load(faultlab::patterns::ALL, "s.toml", file).unwrap();
+    let cures = Vec::from_iter(scenario.blamed_settings("a-job-is-done").into_iter().map(|weak| weak.cure));
+    assert_eq!(cures, ["servers = 5", "duration = \"120s\""]);
+}

@@ -4,6 +4,7 @@
 //! tries other numbers, and more of them.
 #![cfg(all(feature = "ops", feature = "services"))]
 
+mod chance;
 mod draw;
 mod mechanisms;
 

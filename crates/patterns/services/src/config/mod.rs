@@ -36,7 +36,6 @@ pub use operations::Shutdown;
 pub use platform::{Database, Guessed, Memory, OwnLoad, Platform};
 pub use processor::{Cores, Warmup};
 pub use queues::MessageQueue;
-pub use rollout::{Amount, Rollout};
 
 /// Settings of a graph of services.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
