@@ -200,6 +200,11 @@ impl Call {
         let one = self.one_of.is_empty().then_some(self.to.as_str());
         one.into_iter().chain(self.one_of.keys().map(String::as_str))
     }
+
+    /// Whether it may go to this service or to one of its endpoints.
+    pub fn reaches(&self, service: &str) -> bool {
+        self.targets().any(|name| crate::service_in(name) == service)
+    }
 }
 
 impl Short for Call {

@@ -283,7 +283,7 @@ pub struct Ejection {
 
 impl Ejection {
     /// These settings, and `others` for what they leave out.
-    pub(super) fn or(self, others: Self) -> Self {
+    pub fn or(self, others: Self) -> Self {
         Self {
             failures: self.failures.or(others.failures),
             rest: self.rest.or(others.rest),

@@ -205,27 +205,6 @@ pub(crate) fn lists_of_calls(file: &Table) -> Vec<(&str, String, &Value)> {
     lists
 }
 
-/// The calls to a service and its endpoints, each with the key by which a change names it. Of calls with one key, this has the first.
-pub(crate) fn keyed_calls<'f>(file: &'f Table, service: &str) -> Vec<(String, &'f Value)> {
-    let mut found: Vec<(String, &Value)> = Vec::new();
-    for (_, list_key, list) in lists_of_calls(file) {
-        for call in calls(list) {
-            for name in targets(call).into_iter().filter(|name| belongs(name, service)) {
-                let key = format!("{list_key}.{}", Document::key(name));
-                if found.iter().all(|(other, _)| *other != key) {
-                    found.push((key, call));
-                }
-            }
-        }
-    }
-    found
-}
-
-/// Whether a name such as `orders/pay` is the service or one of its endpoints.
-pub(crate) fn belongs(name: &str, service: &str) -> bool {
-    name.split('/').next() == Some(service)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

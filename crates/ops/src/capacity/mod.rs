@@ -110,9 +110,9 @@ impl Capacity {
     /// If the service that limits a run has an autoscaler: how many instances it had at most, and how many it may have.
     pub fn autoscaler(&self, trial: &Trial) -> Option<(u64, u64)> {
         let service = trial.bottleneck()?;
-        let scale = changes::get(&self.situation.subject.complete, &["config", "services", &service.name, "scale"])?;
+        let scale = self.situation.subject.service(&service.name)?.scale?.0;
         let is_varied = self.setting.key.as_deref() == Some(&key_of(&service.name, "scale.max"));
-        let most = if is_varied { trial.value } else { scale.get("max")?.as_integer()?.unsigned_abs() };
+        let most = if is_varied { trial.value } else { scale.max.into() };
         Some((service.slices.iter().map(|slice| u64::from(slice.instances + slice.down)).max()?.min(most), most))
     }
 
@@ -298,7 +298,7 @@ fn recovery(
     let Some((capacity, search)) = answer.median() else { return Ok(None) };
     // Whether a system comes back shows in far fewer requests than a percentile does.
     let duration = sampling.with_requests(400).duration(healthy, capacity);
-    let duration = duration.or(changes::parsed(&healthy.complete, &["duration"])).unwrap_or_default();
+    let duration = duration.unwrap_or(healthy.duration);
     let overload =
         search.trial_at(capacity).and_then(|trial| Overload::new(healthy, capacity, &trial.report, duration));
     let Some(overload) = overload else { return Ok(None) };

@@ -3,7 +3,6 @@
 use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
-use crate::changes::parsed;
 use crate::what_if::{Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
@@ -283,8 +282,7 @@ impl Overload {
         // The instances that an overload calls for may do harm of their own, as when they exhaust a database.
         let watched = duration - lasts + subject.time_to_scale();
         // A message that failed during the overload is still in its queue until it is delivered again.
-        let pause = |(queue, _)| parsed::<Span>(&subject.complete, &["config", "queues", queue, "redeliver_after"]);
-        let pause = subject.consumers().filter_map(pause).max().unwrap_or_default();
+        let pause = subject.config.queues.values().map(|queue| queue.redeliver_after).max().unwrap_or_default();
         let watched = watched.max(pause.times(2).min(watched.times(MOST_FOR_REDELIVERY)));
         Some(Self {
             subject: subject.with(&[format!("duration={}", lasts + watched)]).ok()?,

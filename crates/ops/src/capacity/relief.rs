@@ -7,8 +7,9 @@ use super::answer::{Answer, Trial};
 use super::question::{Detail, objective};
 use super::search::rounded;
 use super::setting::{self, Setting, Unit};
-use crate::changes::{self, entries, get, merged};
+use crate::changes::{self, get, merged};
 use crate::what_if::{Subject, key_of};
+use faultlab_architecture::service_in;
 use faultlab_core::engine::{Bytes, Share};
 use faultlab_core::sim::End;
 use faultlab_experiment::minimal;
@@ -56,7 +57,7 @@ pub(super) fn add(answer: &mut Answer, subject: &Subject, setting: &Setting) {
         (Some(_), Some(key)) => {
             // The key may also be that of a call, such as the size of a pool.
             let keys = changes::keys(key).unwrap_or_default();
-            let is_about = |service: &str| keys.iter().skip(2).any(|key| changes::belongs(key, service));
+            let is_about = |service: &str| keys.iter().skip(2).any(|key| service_in(key) == service);
             let is_of_another = |trial: &&Trial| trial.suspect().is_some_and(|it| !is_about(&it.name));
             (answer.failing().filter(is_of_another).filter(|trial| is_short_of_something(trial)), None)
         }
@@ -136,10 +137,10 @@ fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Sh
         (rejects, own("limit")),
         (rejects, own("limit_per_caller")),
         (rejects, own("connections")),
-        (rejects, bulkheads(file, name)),
-        (used_up_if(total.pool_waits * 20 > total.requests), of_calls(file, name, "pool")),
-        (holds_back, of_calls(file, name, "at_once")),
-        (holds_back, of_calls(file, name, "limit")),
+        (rejects, bulkheads(subject, name)),
+        (used_up_if(total.pool_waits * 20 > total.requests), of_calls(subject, name, "pool")),
+        (holds_back, of_calls(subject, name, "at_once")),
+        (holds_back, of_calls(subject, name, "limit")),
         (used_up_if(has_backlog), prefetches(subject, name)),
     ];
     all.into_iter().map(|(used, changes)| (used, Resource { service: name.clone(), changes })).collect()
@@ -153,28 +154,23 @@ fn busy_stretch(service: &Service, share: fn(&Numbers) -> Share) -> Share {
 }
 
 /// The changes that double a setting in all calls to a service.
-fn of_calls(file: &Table, service: &str, setting: &str) -> Vec<String> {
-    let double = |(key, call): (String, &Value)| {
-        let value = call.get(setting).or(get(file, &["config", "calls", setting]))?;
-        Some(change(&format!("{key}.{setting}"), &twice(setting, value)?))
+fn of_calls(subject: &Subject, service: &str, setting: &str) -> Vec<String> {
+    let double = |(key, call): (String, _)| {
+        Some(change(&format!("{key}.{setting}"), &twice(setting, Value::try_from(call).ok()?.get(setting)?)?))
     };
-    changes::keyed_calls(file, service).into_iter().filter_map(double).collect()
+    subject.call_settings(service).filter_map(double).collect()
 }
 
-fn bulkheads(file: &Table, service: &str) -> Vec<String> {
-    let double = |(name, endpoint): (&String, &Value)| {
-        let key = key_of(service, &format!("endpoints.{}.bulkhead", Document::key(name)));
-        Some(format!("{key}={}", twice("bulkhead", endpoint.get("bulkhead")?)?))
-    };
-    entries(get(file, &["config", "services", service, "endpoints"])).filter_map(double).collect()
+fn bulkheads(subject: &Subject, service: &str) -> Vec<String> {
+    let endpoints = subject.service(service).into_iter().flat_map(|service| &service.endpoints);
+    let key = |endpoint: &str| key_of(service, &format!("endpoints.{}.bulkhead", Document::key(endpoint)));
+    endpoints.filter_map(|(name, it)| Some(format!("{}={}", key(name), 2 * u64::from(it.bulkhead?)))).collect()
 }
 
 fn prefetches(subject: &Subject, service: &str) -> Vec<String> {
-    let double = |(queue, _)| {
-        let prefetch = twice("prefetch", get(&subject.complete, &["config", "queues", queue, "prefetch"])?)?;
-        Some(format!("config.queues.{}.prefetch={prefetch}", Document::key(queue)))
-    };
-    subject.consumers().filter(|(_, consumer)| *consumer == service).filter_map(double).collect()
+    let queues = subject.config.queues.iter().filter(|(_, queue)| queue.consuming_service() == service);
+    let key = |queue: &str| format!("config.queues.{}.prefetch", Document::key(queue));
+    queues.filter_map(|(name, it)| Some(format!("{}={}", key(name), 2 * u64::from(it.prefetch?)))).collect()
 }
 
 fn mesh_workers(subject: &Subject) -> Vec<String> {

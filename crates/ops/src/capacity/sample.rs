@@ -7,8 +7,9 @@ use super::answer::Answer;
 use super::setting;
 use super::situation::FAULTS;
 use crate::Result;
-use crate::changes::{entries, get, parsed};
+use crate::changes::{entries, get};
 use crate::what_if::{SERVICES, Subject};
+use faultlab_architecture::Service;
 use faultlab_core::engine::Span;
 use faultlab_scenario::{Bound, Limit};
 
@@ -54,7 +55,7 @@ impl Sampling {
     pub(super) fn duration(self, file: &Subject, millihertz: u64) -> Option<Span> {
         let is_free = self.is_after_loss || FAULTS.iter().all(|table| !file.written.contains_key(*table));
         let needed = Span::from_secs((self.requests * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
-        (is_free && Some(needed) > parsed(&file.complete, &["duration"])).then_some(needed)
+        (is_free && needed > file.duration).then_some(needed)
     }
 }
 
@@ -63,10 +64,10 @@ impl Sampling {
 fn is_steady(file: &Subject) -> bool {
     let is_count = |bound: &toml::Value| matches!(bound.clone().try_into(), Ok(Bound { limit: Limit::Count(1..), .. }));
     let mut bounds = entries(get(&file.written, &["expect"])).filter(|(name, _)| !name.starts_with("backlog"));
-    let is_timed = |settings| {
-        [&["release"][..], &["breaks"], &["load", "for"], &["scale", "backlog"]]
-            .iter()
-            .any(|it| get(settings, it).is_some())
+    let is_timed = |service: &Service| {
+        let is_job = service.load.is_some_and(|load| load.0.lasts.is_some());
+        let gathers = service.scale.is_some_and(|scale| scale.0.backlog.is_some());
+        service.release.is_some() || service.breaks.is_some() || is_job || gathers
     };
     file.curve().is_empty()
         && !file.written.contains_key("operation")

@@ -121,7 +121,7 @@ pub struct Setting {
 impl Setting {
     /// The rate of requests: that of the file, of its curve's peak, or that at which its clients asked in this run.
     pub(super) fn rate(subject: &Subject, run: &RunReport, sampling: Sampling) -> Self {
-        let peak = subject.curve().into_iter().map(|(_, rate)| rate.as_millihertz()).max();
+        let peak = subject.curve().iter().map(|(_, rate)| rate.as_millihertz()).max();
         let written = get(&subject.written, &["workload", "pace", "rate"]).and_then(read).map(|(_, rate)| rate);
         let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.duration.as_nanos().max(1));
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
@@ -137,8 +137,7 @@ impl Setting {
 
     pub(super) fn named(subject: &Subject, key: &str, sampling: Sampling) -> Result<Self> {
         // `shop.instances` is short for the setting of a service.
-        let of_service =
-            key.split_once('.').filter(|(service, _)| subject.services().any(|(name, _)| name == *service));
+        let of_service = key.split_once('.').filter(|(service, _)| subject.service(service).is_some());
         let is_whole = |first: &str| get(&subject.complete, &[first]).is_some();
         let key = &match of_service.filter(|(service, _)| !is_whole(service)) {
             Some((service, setting)) => key_of(service, setting),
@@ -171,7 +170,7 @@ impl Setting {
 
     /// The services whose autoscalers have settled when a run begins. With a curve, the question is how fast they follow it.
     pub(super) fn settling<'s>(&self, subject: &'s Subject) -> Vec<&'s str> {
-        let scaled = subject.services().filter(|(_, it)| it.contains_key("scale") && subject.curve().is_empty());
+        let scaled = subject.services().filter(|(_, it)| it.scale.is_some() && subject.curve().is_empty());
         scaled.map(|(name, _)| name).filter(|name| self.key != Some(key_of(name, "instances"))).collect()
     }
 
@@ -200,9 +199,7 @@ impl Setting {
     /// How many instances a service keeps under a steady load, if it has an autoscaler and this is the `setting` of that service.
     fn kept(&self, setting: &str, subject: &Subject, value: u64) -> Option<u64> {
         let is_varied = |name: &str| self.key == Some(key_of(name, setting));
-        subject
-            .services()
-            .find(|(name, it)| is_varied(name) && it.contains_key("scale") && subject.curve().is_empty())?;
+        subject.services().find(|(name, it)| is_varied(name) && it.scale.is_some() && subject.curve().is_empty())?;
         Some(self.scaled(subject, value).into_iter().find(|service| is_varied(&service.name))?.instances as u64)
     }
 
@@ -227,7 +224,7 @@ impl Setting {
         }
         // A curve keeps its shape, and the value is its peak.
         let scaled = |own: Rate| (u128::from(own.as_millihertz()) * u128::from(value) / u128::from(self.start)) as u64;
-        let points: Vec<_> = subject.curve().into_iter().map(|(time, own)| (time, rate(scaled(own)))).collect();
+        let points: Vec<_> = subject.curve().iter().map(|&(time, own)| (time, rate(scaled(own)))).collect();
         Some(if points.is_empty() { subject.at_rate(rate(value)) } else { vec![curve(&points)] })
     }
 }

@@ -6,6 +6,7 @@ use super::setting::{self, Setting};
 use crate::changes::{all_named, get, parsed};
 use crate::what_if::{SERVICES, Subject, USUAL_PLACES, chance, key_of, unfinished_release};
 use crate::{Error, Result};
+use faultlab_architecture as architecture;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_report::graph::Service;
@@ -59,7 +60,7 @@ impl Situation {
         if options.rate.is_none() {
             changes.extend(whole_curve(&file, &mut notes));
         }
-        for (name, _) in file.services().filter(|(_, settings)| settings.contains_key("release")) {
+        for name in file.services_with(|service| service.release.is_some()) {
             notes.push(format!(
                 "The release of {name} is no fault, so all runs have it. It may be what sets the limit."
             ));
@@ -164,8 +165,8 @@ impl Situation {
     /// A duration in which the releases end and their last instances warm up, if this run is too short for them. New instances begin
     /// with empty queues, so they also need a quarter of the run to show that they do not keep up.
     fn time_for_releases(&self, written: &RunReport) -> Result<Option<Span>> {
-        let released = self.subject.services().filter(|(_, settings)| settings.contains_key("release"));
-        let warmup = released.map(|(_, it)| parsed::<Span>(it, &["warmup", "lasts"]).unwrap_or_default()).max();
+        let released = self.subject.services().filter(|(_, settings)| settings.release.is_some());
+        let warmup = released.map(|(_, it)| it.warmup.map_or(Span::ZERO, |warmup| warmup.0.lasts)).max();
         let Some(warmup) = warmup.filter(|_| written.end == End::Finished) else { return Ok(None) };
         let after = |duration: Span| warmup.max(Span::from_secs(duration.as_nanos().div_ceil(3_000_000_000)));
         if unfinished_release(written).is_none() {
@@ -229,7 +230,7 @@ impl Situation {
                      show that, so check a high target with a `curve`."
                 ));
             }
-            let Some(each) = get(&self.subject.complete, &["config", "services", name, "scale", "backlog"]) else {
+            let Some(each) = self.subject.service(name).and_then(|service| service.scale?.0.backlog) else {
                 continue;
             };
             self.notes.push(format!(
@@ -241,9 +242,9 @@ impl Situation {
 
     /// Says if an overload is over before callers give up and ask again.
     pub(super) fn note_short_overload(&mut self, lasts: Span) {
-        let values = |name| all_named(&self.subject.written, name).into_iter().map(|(_, value)| value);
-        let has_retries = values("retries").any(|retries| retries.as_integer() > Some(0));
-        let timeout = values("timeout").filter_map(|it| it.as_str()?.parse::<Span>().ok()).max();
+        let has_retries = self.subject.all_call_settings().any(|call| call.retries > Some(0));
+        let timeout =
+            self.subject.all_call_settings().filter_map(|call| call.timeout).filter(|it| *it < Span::MAX).max();
         if let Some(timeout) = timeout.filter(|timeout| has_retries && *timeout >= lasts) {
             self.notes.push(format!(
                 "The overload ends before a timeout of {timeout} does, and a longer one may start a storm of retries. Try a duration of {}.",
@@ -310,7 +311,7 @@ type Victim = (String, String);
 
 /// The changes that give the file zones or machines if it needs them, and what may be lost.
 fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<String>, Vec<Victim>)> {
-    if file.nodes.iter().any(|node| node.name == lost) || file.services().any(|(name, _)| name == lost) {
+    if file.nodes.iter().any(|node| node.name == lost) || file.service(lost).is_some() {
         let place = lost.rsplit_once('-').and_then(|(service, number)| Some((service, number.parse::<usize>().ok()?)));
         if place.is_some_and(|(service, number)| file.instances(service).is_some_and(|running| number > running)) {
             let message = format!("--lose {lost}: that instance does not run at first");
@@ -330,8 +331,8 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
     }
     notes.extend(file.note_on_brokers());
     let mut setup = Vec::new();
-    let declared = file.count(&format!("{kind}s")).filter(|count| *count > 1 || kind == "machine");
-    let count = declared.unwrap_or(USUAL_PLACES.next_multiple_of(file.count("zones").unwrap_or(1)));
+    let declared = file.places(kind).filter(|count| *count > 1 || kind == "machine");
+    let count = declared.unwrap_or(USUAL_PLACES.next_multiple_of(file.places("zone").unwrap_or(1)));
     if declared.is_none() {
         setup.push(format!("config.{kind}s={count}"));
         notes.push(format!("The file has no `{kind}s`, so the instances of each service are spread over {count}."));
@@ -345,7 +346,7 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
 
 /// The change that lets a run see the peak of its curve, and what comes of it.
 fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
-    let duration: Span = parsed(&file.complete, &["duration"])?;
+    let duration = file.duration;
     let curve = file.curve();
     let (end, _) = *curve.last()?;
     let (peak_ends, peak) = *curve.iter().max_by_key(|(time, rate)| (*rate, *time))?;
@@ -370,7 +371,7 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
 
 /// A note if a fault comes so late that its backlog or its aftermath has too little time to show.
 fn late_fault(file: &Subject) -> Option<String> {
-    let duration: Span = parsed(&file.complete, &["duration"])?;
+    let duration = file.duration;
     let begins = |fault: &Table| {
         let at: Span = parsed(fault, &["at"])?;
         parsed::<Span>(fault, &["for"]).is_none_or(|lasts| (at + lasts).times(10) >= duration.times(9)).then_some(at)
@@ -385,9 +386,9 @@ fn late_fault(file: &Subject) -> Option<String> {
 
 /// The batch job that repeats and is the last to have done two rounds, with the time for that.
 fn time_for_jobs(file: &Subject) -> Option<(String, Span)> {
-    let two_rounds = |(name, settings): (&str, &Table)| {
-        let every: Span = parsed(settings, &["load", "every"])?;
-        Some((name.to_owned(), every.times(2) + parsed(settings, &["load", "from"]).unwrap_or_default()))
+    let two_rounds = |(name, service): (&str, &architecture::Service)| {
+        let load = service.load?.0;
+        Some((name.to_owned(), load.every?.times(2) + load.from))
     };
     file.services().filter_map(two_rounds).max_by_key(|(_, time)| *time)
 }
@@ -395,10 +396,9 @@ fn time_for_jobs(file: &Subject) -> Option<(String, Span)> {
 /// The changes that make each batch job begin earlier if the run would end before it has done much. It must still meet the jobs and the
 /// faults that it would have met.
 fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
-    let duration: Span = parsed(&file.complete, &["duration"]).unwrap_or_default();
-    let schedule =
-        |settings| Some((parsed::<Span>(settings, &["load", "from"])?, parsed::<Span>(settings, &["load", "for"])));
-    let jobs: Vec<_> = file.services().filter_map(|(name, settings)| Some((name, schedule(settings)?))).collect();
+    let duration = file.duration;
+    let loads = file.services().filter_map(|(name, service)| Some((name, service.load?.0)));
+    let jobs: Vec<_> = loads.map(|(name, load)| (name, (load.from, load.lasts))).collect();
     // A job that begins within the run is moved just so far that it is whole.
     let within = |(from, lasts): (Span, Option<Span>)| match lasts {
         _ if from >= duration => None,
@@ -445,7 +445,7 @@ fn after_a_loss(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
         if file.failover(name).is_some() {
             changes.push(format!("{}=0s", key_of(name, "database.failover")));
             replicas = " replicas have taken over,";
-        } else if !says("platform") && !settings.contains_key("database") {
+        } else if !says("platform") && settings.database.is_none() {
             changes.push(format!("{}=kubernetes", key_of(name, "platform")));
         }
     }

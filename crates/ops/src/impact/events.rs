@@ -4,12 +4,11 @@
 
 use super::experiment::Experiment;
 use super::targets::{self, Affected, Fault, Scope, Target};
-use crate::changes::{get, parsed};
 use crate::what_if::{Subject, USUAL_PLACES, key_of};
+use faultlab_architecture::{Service, part};
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::Kind;
-use toml::{Table, Value};
 
 /// How long callers are assumed to go on asking an instance that stops.
 const KNOWN_AFTER: Span = Span::from_secs(1);
@@ -71,14 +70,14 @@ fn stores_behind_queues(experiment: &Experiment) -> impl Iterator<Item = Target>
 
 pub(super) fn rollouts(subject: &Subject) -> Vec<Target> {
     let nodes = subject.nodes.iter().map(|node| node.name.as_str()).collect();
-    let services = targets::services(&subject.complete, &nodes).into_iter();
+    let services = targets::services(&subject.config, &nodes).into_iter();
     services.filter_map(|service| rollout(subject, service.affected)).collect()
 }
 
 /// The rollout of a service, unless it keeps data: those have their own ways to get a new version.
 fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
     let name = service.name.clone();
-    let settings = get(&subject.complete, &["config", "services", &name])?.as_table()?;
+    let settings = subject.service(&name)?;
     if service.is_stateful || service.running == 0 {
         return None;
     }
@@ -97,39 +96,32 @@ fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
         (!says("release") && !says("rollout"))
             .then(|| "new instances start first, and up to a quarter may be missing".to_owned()),
     );
-    let rollout = time_to_roll_out(settings, &service);
+    let rollout = time_to_roll_out(settings);
     let assumed = (!assumed.is_empty()).then(|| assumed.join("; "));
     let target = Target::new(&name, Scope::Service { of: service.running }, vec![service], Vec::new());
     Some(Target { assumed, setup, rollout, ..target })
 }
 
 /// An estimate. A run that turns out too short is made again, as after any fault.
-fn time_to_roll_out(settings: &Table, service: &Affected) -> Span {
-    let instances = service.running as u64;
-    // A bound of the rollout is a number or a share of the instances, here in millionths of one.
-    let bound = |name, of_release| match get(settings, &["rollout", name]).and_then(Value::as_integer) {
-        Some(number) => number.unsigned_abs() * 1_000_000,
-        None => {
-            let share = parsed(settings, &["rollout", name]).or_else(|| parsed(settings, &["release", of_release]));
-            instances * u64::from(share.map_or(250_000, Share::as_ppm))
-        }
-    };
-    let at_once = bound("max_surge", "surge").div_ceil(1_000_000) + bound("max_unavailable", "missing") / 1_000_000;
-    let time = |keys: &[&str]| parsed::<Span>(settings, keys).unwrap_or_default();
-    let stopping = [&["release", "drain"][..], &["shutdown", "pre_stop"]].map(time).into_iter().max();
-    let step = service.startup + stopping.unwrap_or_default() + KNOWN_AFTER;
-    let checks = parsed(settings, &["release", "step"]).map_or(1, |step: Share| 1_000_000 / step.as_ppm().max(1));
+fn time_to_roll_out(service: &Service) -> Span {
+    let (surge, missing) = service.replacing().bounds(service.instances);
+    let at_once = part(service.instances, surge)
+        + (u64::from(service.instances) * u64::from(missing.as_ppm()) / 1_000_000) as u32;
+    let steps = service.instances.div_ceil(at_once.max(1));
+    let step = service.startup.max + service.drain() + KNOWN_AFTER;
+    let release = service.release.unwrap_or_default().0;
+    let checks = release.step.map_or(1, |step| 1_000_000 / step.as_ppm().max(1));
     // Callers may learn of the last step much later.
-    let until_known = time(&["known_after"]).max(KNOWN_AFTER) - KNOWN_AFTER;
-    step.times(instances.div_ceil(at_once.max(1))) + time(&["release", "canary"]).times(checks.into()) + until_known
+    let until_known = service.known_after.max(KNOWN_AFTER) - KNOWN_AFTER;
+    step.times(steps.into()) + release.canary.unwrap_or_default().times(checks.into()) + until_known
 }
 
 /// The zones and the machines that may cost most, as far as the file has none.
 fn assumed_places(subject: &Subject) -> Vec<Target> {
-    let zones = subject.count("zones").unwrap_or(1);
+    let zones = subject.places("zone").unwrap_or(1);
     let instances = subject.services().filter_map(|(name, _)| subject.instances(name));
     // Enough that no machine has two instances of a service, unless these are pinned to it.
-    let pinned = subject.services().filter_map(|(_, it)| usize::try_from(it.get("machine")?.as_integer()?).ok());
+    let pinned = subject.services().filter_map(|(_, it)| Some(it.machine? as usize));
     let machines = instances.chain(pinned).fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
     let has_one_zone = subject.has_one_zone();
     let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
@@ -145,7 +137,7 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
         let assume = |target| Target { assumed: assumed.clone(), setup: setup.clone(), ..target };
         places.extend(all.map(assume));
     };
-    if subject.count("machines").is_none() {
+    if subject.places("machine").is_none() {
         assume(Scope::Machine, machines);
         if zones == 1 && !has_one_zone {
             assume(Scope::Zone, USUAL_PLACES);
@@ -159,7 +151,7 @@ fn only_zone(subject: &Subject) -> Target {
         let names = subject.nodes.iter().filter(|node| !node.client).map(|node| node.name.as_str());
         names.filter(|name| !subject.is_replicated(name))
     };
-    let services = targets::services(&subject.complete, &nodes().collect()).into_iter().map(|it| it.affected).collect();
+    let services = targets::services(&subject.config, &nodes().collect()).into_iter().map(|it| it.affected).collect();
     let target = Target::new("zone 1", Scope::Zone, services, nodes().map(str::to_owned).collect());
     Target { assumed: Some("all instances lie in one, because the file has `zones = 1`".to_owned()), ..target }
 }

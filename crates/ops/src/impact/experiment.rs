@@ -300,9 +300,9 @@ impl Experiment {
 
     /// Whether a pool may keep an idle connection to a former primary. All looks well until a burst of requests reaches that one.
     fn may_relapse(&self, target: &Target) -> bool {
-        let keeps = |(_, pool): &(String, &Value)| pool.get("close_on_error") != Some(&true.into());
+        let keeps = |name| self.subject.pools(name).any(|(_, pool)| !pool.close_on_error);
         let mut names = target.services.iter().map(|service| &service.name);
-        names.any(|name| self.subject.failover(name).is_some() && self.subject.pools(name).iter().any(keeps))
+        names.any(|name| self.subject.failover(name).is_some() && keeps(name))
     }
 
     /// Runs a failure. Most systems recover at once, so only the others are watched for long.

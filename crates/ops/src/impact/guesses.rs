@@ -2,6 +2,7 @@
 
 use super::experiment::Experiment;
 use super::targets::{Fault, Target};
+use faultlab_architecture::Guessed;
 
 /// The guesses that can change what this failure costs.
 pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<&'static str> {
@@ -12,13 +13,14 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault) -> Vec<
     let makes_wait = fault == Fault::Slow || fault == Fault::CutOff && has_others;
     let is_about_load = makes_wait || matches!(fault, Fault::Peak | Fault::Growth | Fault::LongPeak);
     let matters = [
-        ("calls", is_called || target.is_unconfirmed),
-        ("time", is_about_load),
-        ("workers", is_about_load),
-        ("rate", is_about_load),
-        ("timeout", makes_wait),
-        ("retries", has_others),
+        ("calls", Guessed::Calls, is_called || target.is_unconfirmed),
+        ("time", Guessed::Time, is_about_load),
+        ("workers", Guessed::Workers, is_about_load),
+        ("rate", Guessed::Rate, is_about_load),
+        ("timeout", Guessed::Timeout, makes_wait),
+        ("retries", Guessed::Retries, has_others),
     ];
-    let is_guessed = |name| experiment.subject.has_guessed(name) || name == "calls" && target.is_unconfirmed;
-    matters.into_iter().filter(|(name, matters)| *matters && is_guessed(name)).map(|(name, _)| name).collect()
+    let guessed = &experiment.subject.config.guessed;
+    let is_guessed = |guess| guessed.contains(&guess) || guess == Guessed::Calls && target.is_unconfirmed;
+    matters.into_iter().filter(|(_, guess, matters)| *matters && is_guessed(*guess)).map(|(name, ..)| name).collect()
 }

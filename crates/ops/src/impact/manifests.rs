@@ -2,13 +2,14 @@
 
 use super::cures::{self, Cure};
 use super::targets::Target;
-use crate::changes::get;
+use crate::what_if::Subject;
+use faultlab_architecture::CallProfile;
+use faultlab_architecture::calls::CallSettings;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
-use toml::{Table, Value};
 
 /// The changes for the user's own files. Each begins with a comment that says where it belongs.
-pub(super) fn of(file: &Table, target: &Target, cure: &Cure) -> Vec<String> {
+pub(super) fn of(file: &Subject, target: &Target, cure: &Cure) -> Vec<String> {
     let mut changes: Vec<String> =
         cure.enlarged.iter().filter_map(|(name, count)| instances(file, name, *count)).collect();
     let origin = origin(file, &target.name).filter(|(kind, _)| is_workload(kind));
@@ -19,15 +20,17 @@ pub(super) fn of(file: &Table, target: &Target, cure: &Cure) -> Vec<String> {
              # and in its container\nlifecycle: {{preStop: {{sleep: {{seconds: {sleep}}}}}}}"
         ));
     }
-    if !cure.calls.is_empty() && target.services.iter().any(|service| self::origin(file, &service.name).is_some()) {
+    if cure.calls != CallSettings::default()
+        && target.services.iter().any(|service| self::origin(file, &service.name).is_some())
+    {
         changes.extend(calls(file, target, cure));
     }
     changes
 }
 
 /// The kind and the name of what a service was imported from.
-fn origin<'f>(file: &'f Table, service: &str) -> Option<(&'f str, &'f str)> {
-    get(file, &["config", "services", service, "origin"])?.as_str()?.split_once('/')
+fn origin<'f>(file: &'f Subject, service: &str) -> Option<(&'f str, &'f str)> {
+    file.service(service)?.origin.as_ref()?.split_once('/')
 }
 
 /// The kinds of Kubernetes begin with a capital.
@@ -35,9 +38,9 @@ fn is_workload(kind: &str) -> bool {
     kind.starts_with(char::is_uppercase)
 }
 
-fn instances(file: &Table, service: &str, count: usize) -> Option<String> {
+fn instances(file: &Subject, service: &str, count: usize) -> Option<String> {
     let (kind, name) = origin(file, service)?;
-    let most = get(file, &["config", "services", service, "scale", "max"]).and_then(Value::as_integer);
+    let most = file.service(service)?.scale.map(|scale| scale.0.max as usize);
     Some(match (kind, most) {
         ("compose", _) => format!(
             "# the compose file; replicas cannot share a container_name or a port of the host\n\
@@ -50,7 +53,7 @@ fn instances(file: &Table, service: &str, count: usize) -> Option<String> {
         }
         (_, Some(most)) => format!(
             "# the HorizontalPodAutoscaler of {kind} {name}\nspec: {{minReplicas: {count}, maxReplicas: {}}}",
-            most.max(count as i64)
+            most.max(count)
         ),
         _ => format!("# {kind} {name}\nspec: {{replicas: {count}}}"),
     })
@@ -62,39 +65,38 @@ struct Wanted<'w> {
     /// Of one attempt.
     timeout: Span,
     /// How many retries there are to be, if that changes.
-    retries: Option<i64>,
+    retries: Option<u32>,
     /// How many the files state.
-    retries_before: Option<i64>,
+    retries_before: Option<u32>,
 }
 
 /// The settings of the calls to the target, for the product that makes them.
-fn calls(file: &Table, target: &Target, cure: &Cure) -> Vec<String> {
+fn calls(file: &Subject, target: &Target, cure: &Cure) -> Vec<String> {
     let is_one = target.scope.instances().is_some();
     let service = if is_one { &target.services[0].name } else { "each service" };
     let callers = cures::callers(file, target);
-    let before = |name: &str| cures::in_force(file, target, name);
+    let before = cures::in_force(file, target);
     let names: OrderedSet<&str> = callers.iter().map(|(name, _)| *name).collect();
     let names: Vec<&str> = names.into_iter().collect();
     let who = if names.is_empty() { format!("the callers of {service}") } else { names.join(", ") };
 
-    let setting = |name: &str| cure.calls.iter().find(|(own, _)| *own == name).map(|(_, value)| value);
     let wanted = Wanted {
         service,
         timeout: cure.timeout().unwrap_or_default(),
-        retries: setting("retries").and_then(Value::as_integer),
-        retries_before: before("retries").and_then(Value::as_integer),
+        retries: cure.calls.retries,
+        retries_before: before.retries,
     };
     // A proxy sees no requests in the protocol of a database.
-    let profile = before("profile").and_then(Value::as_str).filter(|_| !is_one || !target.services[0].is_stateful);
+    let profile = before.profile.filter(|_| !is_one || !target.services[0].is_stateful);
     // What the product has no setting for is left to the code.
     let mut left = Vec::new();
     let retry = "one retry on another instance, and no requests for 30s to an instance that has failed five in a row";
-    let retry = setting("eject").map(|_| retry.to_owned());
+    let retry = cure.calls.eject.map(|_| retry.to_owned());
     let mut changes = match profile {
-        Some("istio" | "istio-ambient") => istio(&wanted),
-        Some("envoy") => envoy(&wanted),
-        Some("linkerd") => linkerd(&wanted),
-        Some("go-zero") => {
+        Some(CallProfile::Istio) => istio(&wanted),
+        Some(CallProfile::Envoy) => envoy(&wanted),
+        Some(CallProfile::Linkerd) => linkerd(&wanted),
+        Some(CallProfile::GoZero) => {
             left.extend(retry);
             vec![format!(
                 "# the configuration of {who}, in the client of {service}\nTimeout: {}",
@@ -112,8 +114,8 @@ fn calls(file: &Table, target: &Target, cure: &Cure) -> Vec<String> {
             "# This acts in the caller's proxy, so users must reach {service} through a gateway of the mesh."
         ));
     }
-    left.extend(setting("breaker").map(|failures| format!("a breaker that opens after {failures} failures")));
-    left.extend(setting("optional").map(|_| format!("an answer without {service}")));
+    left.extend(cure.calls.breaker.map(|it| format!("a breaker that opens after {} failures", it.0.failures)));
+    left.extend(cure.is_optional.then(|| format!("an answer without {service}")));
     changes.extend((!left.is_empty()).then(|| format!("# in the code of {who}: {}", left.join(", "))));
     changes
 }

@@ -2,13 +2,13 @@
 
 use super::runner::NEIGHBOURS;
 use super::{Fault, Loss, Ranking, Row, Scope};
-use crate::changes::{get, parsed};
+use crate::changes::get;
 use crate::what_if::{failing_optional_calls, own_requests};
+use faultlab_architecture::Service;
 use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::{Cause, Health, Phase};
 use faultlab_report::words::short;
 use faultlab_scenario::RunReport;
-use toml::{Table, Value};
 
 /// With fewer requests during a fault, the shares of an endpoint are mostly chance.
 const FEWEST: u64 = 25;
@@ -72,31 +72,27 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     let text = "Optional calls fail even without a fault, and no row counts that: {}.";
     note(failing_optional_calls(&experiment.healthy), text);
 
-    let jobs = subject.services().filter(|(_, settings)| settings.contains_key("load"));
+    let with = |holds: &dyn Fn(&Service) -> bool| subject.services_with(holds).into_iter().map(str::to_owned).collect();
     let failed = match own_requests(&experiment.healthy).share().as_ppm() / 10_000 {
         0 => String::new(),
         percent => format!(" Even without a fault, {percent}% of them fail."),
     };
     let text = format!("No row counts the requests of the `load` of {{}}.{failed}");
-    note(jobs.map(|(name, _)| name.to_owned()).collect(), &text);
+    note(with(&|it| it.load.is_some()), &text);
 
     let has_lasting = ranking.rows.iter().chain(&ranking.events).flat_map(Row::losses).any(Loss::is_lasting);
     let text = "No recovery means none within {} after the fault. A longer --for watches longer.";
     note(Vec::from_iter(has_lasting.then(|| short(ranking.watched))), text);
 
-    let patient = subject.services().filter(|(_, it)| time_to_fail_probes(it).is_some_and(|time| time > ranking.lasts));
     let text = "The probes of {} take longer to act than a fault lasts. A longer --for shows what they fix or break.";
-    note(patient.map(|(name, _)| name.to_owned()).collect(), text);
+    note(with(&|it| time_to_fail_probes(it) > Some(ranking.lasts)), text);
 
-    let is_set = |settings: &Table, name| get(settings, &["probe", name]) == Some(&true.into());
-    let deep = subject.services().filter(|(_, settings)| is_set(settings, "deep") && is_set(settings, "restart"));
     let text = "The probes of {} restart all instances if what they call fails. What that costs depends on when the fault ends, so try several values of --for.";
-    note(deep.map(|(name, _)| name.to_owned()).collect(), text);
+    note(with(&|it| it.probe.is_some_and(|probe| probe.0.deep && probe.0.restart)), text);
 
-    let ageing = subject.services().filter(|(_, settings)| settings.contains_key("breaks"));
     let text =
         "The instances of {} break after some time, and these runs may end before that. `faultlab run` shows it.";
-    note(ageing.map(|(name, _)| name.to_owned()).collect(), text);
+    note(with(&|it| it.breaks.is_some()), text);
 
     let late = subject.services().filter(|(name, _)| subject.failover(name).is_some_and(|time| time >= ranking.lasts));
     let text = "The failover of {} takes longer than a fault lasts, so after a crash or a cut the primary is back before a replica takes over. A longer --for changes that.";
@@ -107,12 +103,12 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     note(Vec::from_iter(has_cures.then(|| NEIGHBOURS.to_string())), text);
 
     let has_machines_only =
-        subject.count("machines").is_some() && get(&subject.written, &["config", "zones"]).is_none();
+        subject.places("machine").is_some() && get(&subject.written, &["config", "zones"]).is_none();
     let text = "The file has `machines` and no {}, so the loss of a zone is not tried.";
     note(Vec::from_iter(has_machines_only.then(|| "`zones`".to_owned())), text);
 
     for scope in [Scope::Zone, Scope::Machine] {
-        let count = experiment.subject.count(&format!("{}s", scope.name())).filter(|count| *count > 1).unwrap_or(0);
+        let count = experiment.subject.places(scope.name()).filter(|count| *count > 1).unwrap_or(0);
         let names = (1..=count).map(|number| format!("{} {number}", scope.name()));
         let empty = names.filter(|name| !ranking.rows.iter().any(|row| row.target.name == *name));
         note(empty.collect(), "No instance runs in {}, so nothing can fail there.");
@@ -120,9 +116,8 @@ pub(super) fn of(ranking: &Ranking) -> Vec<String> {
     notes
 }
 
-pub(super) fn time_to_fail_probes(service: &Table) -> Option<Span> {
-    let failures = get(service, &["probe", "failures"]).and_then(Value::as_integer).unwrap_or(3);
-    Some(parsed::<Span>(service, &["probe", "every"])?.times(failures.unsigned_abs()))
+pub(super) fn time_to_fail_probes(service: &Service) -> Option<Span> {
+    service.probe.map(|probe| probe.0.every.times(probe.0.failures.into()))
 }
 
 /// What is at its limit for most of a healthy run, in words. Timeouts and bounded queues can hide that from the objective.

@@ -6,7 +6,8 @@ use super::loss::NEARLY_ALL;
 use super::{
     Cure, Fault, Harm, Loss, Measured, Row, Scope, Target, Tried, cures, events, guesses, headroom, manifests, targets,
 };
-use crate::{Control, Error, Progress, Result, changes};
+use crate::{Control, Error, Progress, Result};
+use faultlab_architecture::service_in;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use faultlab_experiment::Test;
 use std::collections::BTreeMap;
@@ -156,7 +157,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             let system = experiment.with(&cure.changes).ok()?;
             let target = moved(&system, &row.target, fault)?;
             let loss = system.run(&target, fault).ok()?.judged_like(uncured);
-            cure.manifests = manifests::of(&experiment.subject.written, &target, &cure);
+            cure.manifests = manifests::of(&experiment.subject, &target, &cure);
             let is_sound = !Test::ANY.is_worse(system.usual_loss(), experiment.usual_loss());
             let helps = is_sound && loss.is_better_than(uncured) && !loss.is_lasting();
             Some((Tried { cure, loss, helps, remains: None, harm: None, target }, system))
@@ -189,11 +190,11 @@ impl<'r, 'c> Runner<'r, 'c> {
     /// failover does harm if a caller is cut off together with the primary. And retries can keep down what lies behind the service.
     fn harm(&mut self, system: &Experiment, own: &Target, behind: &[&str], all: &[Row]) -> Result<Option<Harm>> {
         // A call that chooses among several services has one timeout for all.
-        let calls = cures::callers(&system.subject.written, own);
-        let alike: Vec<&str> = calls.into_iter().flat_map(|(_, call)| changes::targets(call)).collect();
+        let calls = cures::callers(&system.subject, own);
+        let alike: Vec<&str> = calls.into_iter().flat_map(|(_, call)| call.targets()).collect();
         let is_near = |target: &Target| {
             let mut guarded = alike.iter().copied().chain(own.services.iter().map(|own| own.name.as_str()));
-            guarded.any(|name| target.services.iter().any(|service| changes::belongs(name, &service.name)))
+            guarded.any(|name| target.services.iter().any(|service| service_in(name) == service.name))
         };
         // An only instance was all of its service. With a second one, the failure of both is a row of its own.
         let now = targets::of(&system.subject, false);

@@ -5,12 +5,11 @@
 
 use super::experiment::duration;
 use crate::Result;
-use crate::changes::{get, parsed};
 use crate::what_if::{Subject, key_of};
+use faultlab_architecture::operations::Release;
 use faultlab_core::engine::printable::count;
-use faultlab_core::engine::{Rate, Span};
+use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_report::graph::{Call, Kind};
-use toml::{Table, Value};
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
 const LEFT_OUT: &[&str] = &["about", "fault", "nemesis", "expect", "check", "schedule", "story", "operation"];
@@ -27,18 +26,18 @@ pub(super) struct Steady {
 impl Steady {
     /// For faults of this length.
     pub(super) fn of(file: &Subject, lasts: Span) -> Result<Self> {
-        let peak = file.curve().into_iter().map(|(_, rate)| rate).max();
+        let peak = file.load.curve.as_ref().map(|curve| curve.peak());
         let mut changes =
             [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), without_releases(file), file.aged_caches()].concat();
         let mut notes = Vec::from_iter(file.notes().into_iter().chain(file.note_on_brokers()));
         for (name, settings) in file.services() {
-            if let Some(load) = settings.get("load").filter(|_| is_scheduled(settings)) {
-                changes.push(format!("{}={{ rate = {} }}", key_of(name, "load"), load["rate"]));
+            if let Some(load) = settings.load.filter(|load| load.0.lasts.is_some() || !load.0.from.is_zero()) {
+                changes.push(format!("{}={}", key_of(name, "load"), load.0.rate));
                 notes.push(format!(
                     "The load of {name} goes on all the time, because a failure may come while it does."
                 ));
             }
-            if let Some(ttl) = parsed::<Span>(settings, &["cache", "ttl"]).filter(|ttl| *ttl > lasts / 2) {
+            if let Some(ttl) = settings.cache.map(|cache| cache.0.ttl).filter(|ttl| *ttl > lasts / 2) {
                 notes.push(format!(
                     "The cache of {name} keeps answers for {ttl}, so it hides a short failure of what {name} calls. A --for well above \
                      {ttl} shows all of it."
@@ -74,20 +73,21 @@ pub(super) fn strained_queues(subject: &Subject, length: Span) -> Result<Vec<Str
     Ok(graph.calls.iter().filter(is_strained).map(|delivery| graph.nodes[delivery.from].name.clone()).collect())
 }
 
-fn is_scheduled(service: &Table) -> bool {
-    get(service, &["load", "for"]).is_some()
-        || parsed::<Span>(service, &["load", "from"]).is_some_and(|from| !from.is_zero())
-}
-
 /// The changes that put off the file's own releases beyond any run, and make their versions sound. They keep their way of rolling out.
 fn without_releases(file: &Subject) -> Vec<String> {
     let mut changes = Vec::new();
     for (name, settings) in file.services() {
-        let Some(release) = settings.get("release") else { continue };
-        let mut release = release.as_table().cloned().unwrap_or_default();
-        release.retain(|setting, _| !setting.starts_with("errors") && setting != "converts");
-        release.insert("at".into(), "100000h".into());
-        changes.push(format!("{}={}", key_of(name, "release"), Value::from(release)));
+        let Some(release) = settings.release else { continue };
+        let sound = Release {
+            at: Span::from_secs(100_000 * 3_600),
+            errors: Share::NEVER,
+            errors_after: Span::ZERO,
+            errors_above: Share::NEVER,
+            converts: false,
+            ..release.0
+        };
+        let (key, release) = file.set(name, "release", &sound);
+        changes.push(format!("{key}={release}"));
     }
     changes
 }

@@ -1,12 +1,11 @@
 //! What can fail in an architecture, and in which ways.
 
-use crate::changes::{entries, get, parsed};
 use crate::what_if::Subject;
+use faultlab_architecture::Config;
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::{Span, SpanRange};
 use faultlab_core::sim::names;
 use std::collections::BTreeMap;
-use toml::{Table, Value};
 
 /// The proxies of a mesh that all services share. They are a service that the file does not list.
 const SHARED_PROXY: &str = "mesh-proxy";
@@ -271,7 +270,7 @@ pub(super) struct Service {
 /// The instances, services, zones and machines of a scenario. Instances of one service are alike, so the first can stand for all.
 pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
     let all = || subject.nodes.iter().map(|node| node.name.as_str());
-    let services = services(&subject.complete, &all().collect());
+    let services = services(&subject.config, &all().collect());
     let mut targets = Vec::new();
     for Service { affected, nodes } in &services {
         let Affected { name, running, is_database, .. } = affected;
@@ -287,7 +286,7 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
                 .push(Target { index, ..Target::new(node, Scope::Instance { of: *running }, own, vec![node.clone()]) });
         }
         // A release needs further nodes, which do not run without it.
-        let may_grow = get(&subject.complete, &["config", "services", name, "scale"]).is_some() && nodes.len() > 1;
+        let may_grow = subject.service(name).is_some_and(|it| it.scale.is_some()) && nodes.len() > 1;
         if *running != 1 || may_grow {
             // The name of a service means all its instances, unless it also means those of `db2` beside `db`.
             let meant = names::meant(std::slice::from_ref(name), all());
@@ -297,8 +296,8 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
         }
     }
     targets.iter_mut().for_each(|target| target.is_unconfirmed = subject.is_unconfirmed(&target.services[0].name));
-    let zones = subject.count("zones").filter(|zones| *zones > 1).unwrap_or(0);
-    for (scope, count) in [(Scope::Zone, zones), (Scope::Machine, subject.count("machines").unwrap_or(0))] {
+    let zones = subject.places("zone").filter(|zones| *zones > 1).unwrap_or(0);
+    for (scope, count) in [(Scope::Zone, zones), (Scope::Machine, subject.places("machine").unwrap_or(0))] {
         targets.extend((1..=count).filter_map(|number| place(subject, scope, number)));
     }
     targets
@@ -306,7 +305,7 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
 
 /// A zone or a machine, unless no instance runs there.
 pub(super) fn place(subject: &Subject, scope: Scope, number: usize) -> Option<Target> {
-    let services = services(&subject.complete, &subject.nodes.iter().map(|node| node.name.as_str()).collect());
+    let services = services(&subject.config, &subject.nodes.iter().map(|node| node.name.as_str()).collect());
     let region = format!("{}-{number}", scope.name());
     let nodes = subject.nodes.iter().filter(|node| node.lies_in(&region));
     let nodes: Vec<String> = nodes.map(|node| node.name.clone()).collect();
@@ -330,31 +329,25 @@ pub(super) fn name_files<'t>(targets: impl Iterator<Item = (&'static str, &'t mu
     }
 }
 
-pub(super) fn services(file: &Table, all: &OrderedSet<&str>) -> Vec<Service> {
-    let listed = |table: &str| entries(get(file, &["config", table])).map(|(name, _)| name.as_str());
-    let mut named: Vec<&str> = listed("services").chain(listed("queues")).collect();
-    if named.is_empty() {
-        // A file that lists no service has the default one.
-        named.push("service");
-    }
-    named.push(SHARED_PROXY);
+pub(super) fn services(config: &Config, all: &OrderedSet<&str>) -> Vec<Service> {
+    let named = config.services.keys().chain(config.queues.keys()).map(String::as_str).chain([SHARED_PROXY]);
     let service = |name: &str| {
         let numbered = (1..).map(|number| format!("{name}-{number}")).take_while(|node| all.contains(node.as_str()));
         let nodes = if all.contains(name) { vec![name.to_owned()] } else { numbered.collect() };
-        let setting = |setting: &str| get(file, &["config", "services", name, setting]);
-        let is_database = setting("database").is_some();
-        let running = setting("instances").and_then(Value::as_integer).map_or(nodes.len(), |running| running as usize);
+        let settings = config.services.get(name);
+        let is_database = settings.is_some_and(|it| it.database.is_some());
+        let running = settings.map_or(nodes.len(), |it| it.instances as usize);
         let affected = Affected {
             name: name.to_owned(),
             running,
             failing: running,
-            is_stateful: setting("stateful").and_then(Value::as_bool).unwrap_or(is_database || is_named_store(name)),
+            is_stateful: settings.and_then(|it| it.stateful).unwrap_or(is_database || is_named_store(name)),
             is_database,
-            startup: parsed(file, &["config", "services", name, "startup"]).map_or(Span::ZERO, |it: SpanRange| it.max),
+            startup: settings.map_or(Span::ZERO, |it| it.startup.max),
         };
         Service { affected, nodes }
     };
-    named.into_iter().map(service).filter(|service| !service.nodes.is_empty()).collect()
+    named.map(service).filter(|service| !service.nodes.is_empty()).collect()
 }
 
 /// `orders-db`, `userdb`, `mysql` and `redis2` keep data. `db-proxy` and `kafka-consumer` only use something that does.
@@ -372,11 +365,7 @@ mod tests {
 
     #[test]
     fn a_service_has_its_own_nodes_and_not_those_of_a_longer_name() {
-        let file = toml::toml! {
-            [config.services]
-            db = { instances = 2 }
-            db2 = {}
-        };
+        let file = toml::from_str("services = { db.instances = 2, db2 = {} }").unwrap();
         // An autoscaler may start the third instance.
         let found = services(&file, &["db-1", "db-2", "db-3", "db2", "users"].into_iter().collect());
         let found: Vec<_> = found.iter().map(|it| (it.affected.running, it.nodes.join(" "))).collect();

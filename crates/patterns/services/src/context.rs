@@ -3,9 +3,8 @@
 //! In reality this stands in headers. Here it is an [`Aside`]: no node acts on a trace, so a run is the same with and without tracing.
 //! It is there in every run, because spans are made of messages that are sent anyway.
 
+pub use crate::config::tracing::Propagation;
 use faultlab_core::engine::{NodeId, Span};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -22,33 +21,6 @@ impl<T> Hash for Aside<T> {
 impl<T: fmt::Debug> fmt::Debug for Aside<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.fmt(f)
-    }
-}
-
-/// In which headers a service passes on trace context, and which ones it reads.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Propagation {
-    /// `traceparent` and `tracestate` of the W3C.
-    #[default]
-    W3c,
-    /// Zipkin's `b3`.
-    B3,
-    /// All of them.
-    Both,
-    /// None: the service does not pass on what it gets.
-    None,
-}
-
-impl Propagation {
-    /// Whether a service with these headers continues the trace of a caller with those.
-    pub fn reads(self, caller: Self) -> bool {
-        match (self, caller) {
-            (_, Self::None) => false,
-            // It has spans of its own, and its tracer reads what comes. It only passes nothing on.
-            (Self::None | Self::Both, _) | (_, Self::Both) => true,
-            (own, other) => own == other,
-        }
     }
 }
 

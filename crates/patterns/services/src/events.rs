@@ -4,9 +4,9 @@
 //! that an attempt timed out, that a retry was decided on, or which numbers an autoscaler used. No decision of a node reads them.
 
 use super::context::{Aside, SpanContext};
-use super::healing::settings::Action;
 use super::message::{Asked, Attempt, Status};
 use super::slab::SlabKey;
+use crate::config::healing::Action;
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 
 /// One thing that a node did.

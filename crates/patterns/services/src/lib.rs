@@ -19,7 +19,6 @@
 //! The policies themselves are in [`policy`](faultlab_policy).
 
 mod activator;
-mod bugs;
 pub mod calls;
 mod client;
 pub mod config;
@@ -48,7 +47,7 @@ mod visits;
 
 pub use topology::expanded;
 
-use config::{Config, Load};
+use config::{Config, Load, bugs};
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Rate, Share, Span, SpanRange};
@@ -238,7 +237,7 @@ impl Pattern for Services {
     }
 
     fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
-        config.vary(class, rng);
+        config::vary::vary(config, class, rng);
     }
 
     fn vary_load(_: &Config, load: &mut Load, class: Class, rng: &mut Stream) {

@@ -19,7 +19,7 @@ use super::context::Propagation;
 use super::controller::{self, Controller, Probing, ReleasePlan, Scaler, Scaling};
 use super::fixed::Fixed;
 use super::healing::directory::{Directory, Worker};
-use super::healing::{self, guard, runbook};
+use super::healing::{guard, runbook};
 use super::mesh;
 use super::mesh::control::ControlPlane;
 use super::message::{List, Msg};
@@ -283,7 +283,7 @@ impl<'c> Topology<'c> {
         else {
             return Vec::new();
         };
-        let plan = |(number, (name, table)): (usize, (&'c String, &healing::settings::Runbook))| {
+        let plan = |(number, (name, table)): (usize, (&'c String, &crate::config::healing::Runbook))| {
             let to = self.instances(service);
             let zones = self.config.zones;
             (&**name, runbook::Plan { number: number as u32, table: table.clone(), to, zones, controller })

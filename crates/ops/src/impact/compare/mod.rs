@@ -12,13 +12,13 @@ use super::notes::time_to_fail_probes;
 use super::{Fault, Options, Ranking, Target, experiment_of, rank};
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
+use faultlab_architecture::calls::Pool;
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
 use renames::{new_name, old_name, renamed};
 use std::cmp::Reverse;
 use suspects::Suspect;
-use toml::Value;
 use versions::Versions;
 
 /// For how many of the worst differences the cause is looked for.
@@ -164,21 +164,21 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
 
 /// What decides how the failover of a service goes.
 #[derive(PartialEq)]
-struct Failover<'s> {
+struct Failover {
     takes: Option<Span>,
     /// Whether all its instances are in one zone, and on one machine.
     is_crowded: [bool; 2],
     /// For each pool of its callers, the settings by which that gives up a connection to the former primary.
-    closing: Vec<[Option<&'s Value>; 3]>,
+    closing: Vec<(Option<Span>, Option<Span>, bool)>,
 }
 
-impl<'s> Failover<'s> {
-    fn of(subject: &'s Subject, service: &str) -> Self {
-        let closing = |(_, pool): (_, &'s Value)| ["lifetime", "idle_timeout", "close_on_error"].map(|it| pool.get(it));
+impl Failover {
+    fn of(subject: &Subject, service: &str) -> Self {
+        let closing = |(_, pool): (_, Pool)| (pool.lifetime, pool.idle_timeout, pool.close_on_error);
         Self {
             takes: subject.failover(service).filter(|_| subject.instances(service) > Some(1)),
             is_crowded: ["zone", "machine"].map(|kind| subject.is_in_one(kind, service)),
-            closing: subject.pools(service).into_iter().map(closing).collect(),
+            closing: subject.pools(service).map(closing).collect(),
         }
     }
 }
@@ -195,10 +195,9 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
     });
     // The same goes for a probe. A restart costs most if the fault ends soon after it.
     let probes = after.subject.services().filter_map(|(name, new)| {
-        let (_, old) = before.subject.services().find(|(own, _)| *own == old_name(name, renamed))?;
+        let old = before.subject.service(&old_name(name, renamed))?;
         let time = [new, old].into_iter().filter_map(time_to_fail_probes).max()?;
-        (new.get("probe") != old.get("probe"))
-            .then(|| Span::from_secs((time + time / 5).as_nanos().div_ceil(1_000_000_000)))
+        (new.probe != old.probe).then(|| Span::from_secs((time + time / 5).as_nanos().div_ceil(1_000_000_000)))
     });
     let needed = changed.map(|time| time.times(2)).chain(probes);
     let lasts = options.lasts.unwrap_or(needed.fold(after.lasts.max(before.lasts), Span::max));

@@ -2,10 +2,11 @@
 
 use super::renames::old_name;
 use super::versions::Versions;
-use crate::changes::{all_named, get, parsed};
+use crate::changes::{all_named, get};
 use crate::impact::experiment::Experiment;
 use crate::impact::{Ranking, Row, Scope};
 use crate::what_if::Subject;
+use faultlab_architecture::Guessed;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
 use toml::{Table, Value};
@@ -21,23 +22,22 @@ pub(super) fn of_files(new: &Experiment, old: &Experiment, renamed: &[(String, S
     let gone = old.services().map(|(name, _)| name).filter(is_gone);
     let mut notes: Vec<String> =
         gone.map(|name| format!("{name} is gone. Check that nothing needs it any more.")).collect();
-    let is_dropped =
-        |places: &&str| old.count(places) > Some(1) && get(&new.subject.written, &["config", places]).is_none();
-    let dropped = ["zones", "machines"].into_iter().filter(is_dropped);
+    let is_written = |kind: &str| get(&new.subject.written, &["config", &format!("{kind}s")]).is_some();
+    let dropped = ["zone", "machine"].into_iter().filter(|kind| old.places(kind) > Some(1) && !is_written(kind));
     notes.extend(
-        dropped.map(|places| format!("The file no longer has `{places}`. Check that the instances are still spread.")),
+        dropped.map(|kind| format!("The file no longer has `{kind}s`. Check that the instances are still spread.")),
     );
     notes.extend(crowded_zone(&new.subject, old));
     notes.extend(unread_change(&new.subject, old));
     notes.extend(looser);
     let is_idle = |name| new.healthy.graph().and_then(|it| it.service(name)).is_some_and(|it| it.total.requests == 0);
     for (name, settings) in new.subject.services() {
-        match old.services().find(|(own, _)| *own == old_name(name, renamed)) {
-            None if is_idle(name) && !settings.contains_key("load") => {
+        match old.service(&old_name(name, renamed)) {
+            None if is_idle(name) && settings.load.is_none() => {
                 notes.push(format!("{name} is new, and no request reaches it. Check who calls it."))
             }
-            Some((_, before))
-                if before.get("cpu_limit") != settings.get("cpu_limit") && new.subject.has_guessed("time") =>
+            Some(before)
+                if before.cpu_limit != settings.cpu_limit && new.subject.config.guessed.contains(&Guessed::Time) =>
             {
                 notes.push(format!(
                     "The CPU limit of {name} has changed, but the import guesses so little load or CPU time that a limit suffices. \
@@ -86,7 +86,7 @@ pub(super) fn long_times(new: &Experiment, old: &Experiment) -> Option<String> {
     changed.retain(|(key, time)| *time > new.lasts && !NO_CONCERN.iter().any(|end| key.ends_with(end)));
     // The long form of a setting has defaults that its short form leaves out. Those are no change.
     let is_written = |name: &str| [new, old].iter().any(|it| !all_named(&it.subject.written, name).is_empty());
-    changed.retain(|(key, _)| key.rsplit('.').next().is_some_and(|name| name == "ttl" || is_written(name)));
+    changed.retain(|(key, _)| key.rsplit('.').next().is_some_and(is_written));
     let (key, time) = changed.into_iter().max_by_key(|(_, time)| *time)?;
     Some(format!(
         "{key} has changed, and its {time} are longer than the faults of {}. A longer --for may show an effect.",
@@ -97,9 +97,8 @@ pub(super) fn long_times(new: &Experiment, old: &Experiment) -> Option<String> {
 /// A queue that gives up sooner loses nothing in a fault that its deliveries outlast.
 pub(super) fn fewer_deliveries(Versions { new, old, renamed }: Versions) -> Option<String> {
     let patience = |version: &Experiment, queue: &str| {
-        let queue = get(&version.subject.complete, &["config", "queues", queue])?.as_table()?;
-        let pause: Span = parsed(queue, &["redeliver_after"])?;
-        Some(queue.get("deliveries").and_then(Value::as_integer).map_or(Span::MAX, |it| pause.times(it.unsigned_abs())))
+        let queue = version.subject.config.queues.get(queue)?;
+        Some(queue.deliveries.map_or(Span::MAX, |deliveries| queue.redeliver_after.times(deliveries.into())))
     };
     new.subject.consumers().find_map(|(queue, _)| {
         let (now, before) = (patience(new, queue)?, patience(old, &old_name(queue, renamed))?);
@@ -130,8 +129,8 @@ fn changed_times(key: &str, versions: [Option<&Value>; 2], changed: &mut Vec<(St
 
 /// A change that an import does not read would pass in silence.
 fn unread_change(new: &Subject, old: &Subject) -> Option<String> {
-    let is_imported = new.services().any(|(_, settings)| settings.contains_key("origin"));
-    let is_same = ["config", "workload"].iter().all(|table| new.complete.get(*table) == old.complete.get(*table));
+    let is_imported = new.services().any(|(_, settings)| settings.origin.is_some());
+    let is_same = new.config == old.config && new.load == old.load;
     let text = "Both versions have the same services and load. If the imported files differ, the import has not read that change, and \
                 nothing has tested it.";
     (is_imported && is_same).then(|| text.to_owned())
@@ -172,7 +171,7 @@ fn more_single_points(new: &Ranking, old: &Ranking) -> Option<String> {
 
 /// A further instance can make the loss of a zone worse, which few expect.
 fn crowded_zone(new: &Subject, old: &Subject) -> Option<String> {
-    let zones = new.count("zones").filter(|zones| *zones > 1 && old.count("zones") == Some(*zones))?;
+    let zones = new.places("zone").filter(|zones| *zones > 1 && old.places("zone") == Some(*zones))?;
     new.services().find_map(|(name, _)| {
         let (now, before) = (new.instances(name)?, old.instances(name)?);
         let [most, most_before] = [now, before].map(|instances| instances.div_ceil(zones));

@@ -66,11 +66,7 @@ pub(super) fn of<'r>(
 fn is_crowded(version: &Ranking, new: &[&Row], old: &[&Row]) -> bool {
     let [is_fatal, was_fatal] = [new, old].map(|rows| rows.iter().any(|row| row.is_single_point()));
     is_fatal && !was_fatal
-        || version
-            .experiment
-            .subject
-            .services()
-            .any(|(_, it)| it.contains_key("machines") || it.contains_key("machine"))
+        || version.experiment.subject.services().any(|(_, it)| !it.machines.is_empty() || it.machine.is_some())
 }
 
 fn counterpart<'r>(row: &Row, old: &'r [Row], renamed: &[(String, String)]) -> Option<&'r Row> {

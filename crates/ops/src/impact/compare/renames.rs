@@ -1,35 +1,35 @@
 //! Services, queues and endpoints that have another name in the new version.
 
-use crate::changes::{entries, get};
-use crate::impact::cures;
 use crate::what_if::Subject;
-use toml::{Table, Value};
+use faultlab_architecture::Service;
+use std::collections::BTreeMap;
 
 /// All that has a new name. The old name comes first.
 pub(super) fn renamed(new: &Subject, old: &Subject) -> Vec<(String, String)> {
     let mut pairs = services(new, old);
-    let queues = [new, old].map(|subject| get(&subject.complete, &["config", "queues"]));
-    pairs.extend(entries_of(queues).into_iter().map(|(old, new)| (old.to_owned(), new.to_owned())));
-    for (name, settings) in new.services() {
+    let queues = entries(&new.config.queues, &old.config.queues).into_iter();
+    pairs.extend(queues.map(|(old, new)| (old.to_owned(), new.to_owned())));
+    for (name, service) in new.services() {
         let former = old_name(name, &pairs);
-        let before = get(&old.complete, &["config", "services", &former, "endpoints"]);
-        let endpoints = entries_of([settings.get("endpoints"), before]).into_iter();
+        let endpoints = old.service(&former).into_iter().flat_map(|it| entries(&service.endpoints, &it.endpoints));
         pairs.extend(endpoints.map(|(old, new)| (format!("{former}/{old}"), format!("{name}/{new}"))));
     }
     pairs
 }
 
-/// The entries of a table that are gone, each with one that has come: with the same settings, or the only one that is left. The new
-/// table comes first.
-fn entries_of([new, old]: [Option<&Value>; 2]) -> Vec<(&str, &str)> {
-    let [mut added, mut gone] = [(new, old), (old, new)].map(|(own, other)| {
-        entries(own).filter(|(name, _)| other.and_then(|other| other.get(name)).is_none()).collect::<Vec<_>>()
-    });
+/// The entries that only the first table has.
+fn only<'t, T>(own: &'t BTreeMap<String, T>, other: &BTreeMap<String, T>) -> Vec<(&'t str, &'t T)> {
+    own.iter().filter(|(name, _)| !other.contains_key(*name)).map(|(name, entry)| (name.as_str(), entry)).collect()
+}
+
+/// The entries of a table that are gone, each with one that has come: with the same settings, or the only one that is left.
+fn entries<'t, T: PartialEq>(new: &'t BTreeMap<String, T>, old: &'t BTreeMap<String, T>) -> Vec<(&'t str, &'t str)> {
+    let (mut added, mut gone) = (only(new, old), only(old, new));
     let mut pairs = Vec::new();
     gone.retain(|(name, settings)| {
-        let place = added.iter().position(|(_, other)| other == settings);
-        pairs.extend(place.map(|place| (name.as_str(), added.remove(place).0.as_str())));
-        place.is_none()
+        let index = added.iter().position(|(_, other)| other == settings);
+        pairs.extend(index.map(|index| (*name, added.remove(index).0)));
+        index.is_none()
     });
     if let ([(old, _)], [(new, _)]) = (&gone[..], &added[..]) {
         pairs.push((old, new));
@@ -39,31 +39,21 @@ fn entries_of([new, old]: [Option<&Value>; 2]) -> Vec<(&str, &str)> {
 
 /// The services that only one version has each, and that have the same settings or the same callers.
 fn services(new: &Subject, old: &Subject) -> Vec<(String, String)> {
-    let only = |own: &Subject, other: &Subject| -> Vec<(String, Table)> {
-        let own = own.services().filter(|(name, _)| other.services().all(|(other, _)| other != *name));
-        own.map(|(name, settings)| (name.to_owned(), settings.clone())).collect()
-    };
-    let mut added = only(new, old);
+    // The targets of its calls may have been renamed with it.
+    let bare = |it: &Service| (it.calls.is_empty(), Service { origin: None, calls: Vec::new(), ..it.clone() });
+    let mut added = only(&new.config.services, &old.config.services);
     let mut pairs = Vec::new();
-    for (name, settings) in only(old, new) {
-        // The targets of its calls may have been renamed with it.
-        let is_alike = |other: &Table| {
-            let mut keys =
-                settings.keys().chain(other.keys()).filter(|key| !["origin", "calls"].contains(&key.as_str()));
-            keys.all(|key| settings.get(key) == other.get(key))
-                && settings.contains_key("calls") == other.contains_key("calls")
-        };
-        let has_its_callers =
-            |other: &str| !callers(old, &name).is_empty() && callers(old, &name) == callers(new, other);
-        let place = added.iter().position(|(_, other)| is_alike(other));
-        let place = place.or_else(|| added.iter().position(|(other, _)| has_its_callers(other)));
-        pairs.extend(place.map(|place| (name, added.remove(place).0)));
+    for (name, service) in only(&old.config.services, &new.config.services) {
+        let has_its_callers = |other: &str| !callers(old, name).is_empty() && callers(old, name) == callers(new, other);
+        let index = added.iter().position(|(_, other)| bare(other) == bare(service));
+        let index = index.or_else(|| added.iter().position(|(other, _)| has_its_callers(other)));
+        pairs.extend(index.map(|index| (name.to_owned(), added.remove(index).0.to_owned())));
     }
     pairs
 }
 
 fn callers<'s>(subject: &'s Subject, service: &str) -> Vec<&'s str> {
-    cures::calls_of(&subject.written, service).into_iter().map(|(caller, _)| caller).collect()
+    subject.callers(service).into_iter().map(|(caller, _)| caller).collect()
 }
 
 /// What the old version calls a service, a queue or an endpoint.

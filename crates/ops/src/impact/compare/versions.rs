@@ -1,12 +1,9 @@
 //! The losses of the old version as a measure for the new, whose endpoints and queues may be others.
 
 use super::renames::{new_name, old_name};
-use crate::changes::{entries, get};
 use crate::impact::experiment::Experiment;
 use crate::impact::{Loss, Part};
 use faultlab_experiment::Count;
-use std::collections::BTreeMap;
-use toml::Value;
 
 /// The two systems that are compared.
 #[derive(Clone, Copy)]
@@ -43,11 +40,7 @@ impl Versions<'_> {
 
     /// Whether clients ask the endpoints in other proportions.
     fn has_other_mix(&self) -> bool {
-        let weights = |version: &Experiment, name: &dyn Fn(&str) -> String| -> BTreeMap<String, Value> {
-            entries(get(&version.subject.complete, &["workload", "ask"]))
-                .map(|(own, it)| (name(own), it.clone()))
-                .collect()
-        };
-        weights(self.new, &str::to_owned) != weights(self.old, &|name| new_name(name, self.renamed))
+        let asked = self.old.subject.load.ask.iter().map(|(name, weight)| (new_name(name, self.renamed), *weight));
+        self.new.subject.load.ask != asked.collect()
     }
 }

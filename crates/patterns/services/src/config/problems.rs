@@ -4,10 +4,10 @@ mod calls;
 mod platform;
 mod resources;
 
-use super::super::{healing, mesh};
 use super::calls::{Call, Stage};
 use super::operations::Release;
 use super::{Config, Load, ScaleProfile, Service};
+use crate::mesh;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Share, Span};
 use faultlab_scenario::{SettingProblem, help_for};
@@ -27,7 +27,7 @@ struct Found<'c> {
 pub(in super::super) fn mistakes(config: &Config, load: &Load, latency: Span) -> Vec<SettingProblem> {
     let mut found = Found { config, mistakes: Vec::new() };
     found.graph(load);
-    found.mistakes.extend(mesh::settings::problems(config));
+    found.mistakes.extend(mesh::problems(config));
     for (name, table) in &config.services {
         found.service(name, table);
         found.resources(name, table);
@@ -192,7 +192,7 @@ impl Found<'_> {
             let message = format!("`{name}` has a cache, but it calls no service whose answers it could keep");
             self.at(&at("cache"), message, "add `calls`, or put the cache into the service that calls this one");
         }
-        self.mistakes.extend(healing::settings::problems(name, table, self.config));
+        self.mistakes.extend(super::healing::problems(name, table, self.config));
         self.stages(&["config", "services", name, "calls"], &table.calls);
         for (endpoint, inner) in &table.endpoints {
             self.stages(&["config", "services", name, "endpoints", endpoint, "calls"], &inner.calls);

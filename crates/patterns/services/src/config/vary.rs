@@ -1,7 +1,5 @@
 //! Other settings for drawn plans: other ways to call services, and another small graph if the file has none of its own.
 
-use super::super::healing::settings::{Action, ActionLimit, Breaks, Gauge, Healing, Rule, Runbook, When};
-use super::super::mesh::settings::Mesh;
 use super::super::message::Failure;
 use super::brief::Brief;
 use super::calls::{
@@ -10,6 +8,8 @@ use super::calls::{
 };
 use super::operations::{Probe, Release, Scale};
 use super::{Cache, Config, Connections, Cores, Order, ScaleProfile, Service, Shedding, Warmup};
+use crate::config::healing::{Action, ActionLimit, Breaks, Gauge, Healing, Rule, Runbook, When};
+use crate::config::mesh::Mesh;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::{Rate, Share, Span, SpanRange};
 use faultlab_scenario::Class;
@@ -39,60 +39,58 @@ fn between(least: u64, most: u64) -> SpanRange {
 
 const LIMIT: Limit = Limit { rate: Rate::per_second(20), burst: 3, kind: LimitKind::TokenBucket };
 
-impl Config {
-    /// Draws how services call each other, and which ones there are. What the file says outlives it.
-    pub(in super::super) fn vary(&mut self, class: Class, rng: &mut Stream) {
-        if class < Class::Swarm {
-            return;
-        }
-        self.calls = calls(rng);
-        if self.services != Self::default().services {
-            return;
-        }
-        let share = percent(&[30, 100], rng);
-        let times = rng.one_of(&[1, 2]);
-        let second = Call { share, times, optional: once_in(2, rng), ..Call::to("back") };
-        let stages = [Some(Brief(Call::to("back"))), perhaps(second, 3, rng)];
-        let ttl = millis(&[100, 1_000], rng);
-        let stale = millis(&[0, 500], rng);
-        let front = Service {
-            calls: stages.into_iter().flatten().map(|call| Stage(vec![call])).collect(),
-            cache: perhaps(Cache { ttl, stale, one_flight: !once_in(4, rng), ..Cache::default() }, 3, rng),
-            ..service(rng)
-        };
-        self.services = BTreeMap::from([("back".to_owned(), service(rng)), ("front".to_owned(), front)]);
-        self.zones = 2;
-        self.mesh = perhaps(Mesh { startup: between(100, 500), ..Mesh::default() }, 12, rng);
-        if once_in(3, rng) {
-            self.vary_further(rng);
-        }
+/// Draws how services call each other, and which ones there are. What the file says outlives it.
+pub(crate) fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
+    if class < Class::Swarm {
+        return;
     }
+    config.calls = calls(rng);
+    if config.services != Config::default().services {
+        return;
+    }
+    let share = percent(&[30, 100], rng);
+    let times = rng.one_of(&[1, 2]);
+    let second = Call { share, times, optional: once_in(2, rng), ..Call::to("back") };
+    let stages = [Some(Brief(Call::to("back"))), perhaps(second, 3, rng)];
+    let ttl = millis(&[100, 1_000], rng);
+    let stale = millis(&[0, 500], rng);
+    let front = Service {
+        calls: stages.into_iter().flatten().map(|call| Stage(vec![call])).collect(),
+        cache: perhaps(Cache { ttl, stale, one_flight: !once_in(4, rng), ..Cache::default() }, 3, rng),
+        ..service(rng)
+    };
+    config.services = BTreeMap::from([("back".to_owned(), service(rng)), ("front".to_owned(), front)]);
+    config.zones = 2;
+    config.mesh = perhaps(Mesh { startup: between(100, 500), ..Mesh::default() }, 12, rng);
+    if once_in(3, rng) {
+        vary_further(config, rng);
+    }
+}
 
-    /// Adds kinds of failure, cores and other limits to a graph that was drawn.
-    fn vary_further(&mut self, rng: &mut Stream) {
-        let calls = &mut self.calls;
-        if calls.retries.is_some() {
-            calls.retry_on = once_in(2, rng).then(|| vec![Failure::Refused, Failure::Reset, Failure::Timeout]);
-            calls.retry_elsewhere = once_in(2, rng).then_some(true);
-            calls.total_timeout = once_in(2, rng).then_some(Span::from_secs(1));
-        }
-        calls.reconnect = perhaps(Backoff { most: Span::from_millis(200), ..Backoff::default() }, 3, rng);
-        if let Some(Brief(breaker)) = &mut calls.breaker {
-            *breaker = Breaker {
-                rest: breaker.rest,
-                slow_call: Some(Span::from_millis(100)),
-                window: Some(BreakerWindow::Calls(10)),
-                probes: Some(2),
-                ..Breaker::default()
-            };
-        }
-        for service in self.services.values_mut() {
-            service.cores = once_in(2, rng).then_some(Cores::TWO);
-            service.wait = once_in(3, rng).then(|| between(1, 10).into());
-            service.warmup = perhaps(Warmup { lasts: Span::from_secs(1), slow: 3 }, 3, rng);
-            if let Some(Brief(limit)) = &mut service.limit {
-                limit.kind = rng.one_of(&[LimitKind::LeakyBucket, LimitKind::CoarseBucket]);
-            }
+/// Adds kinds of failure, cores and other limits to a graph that was drawn.
+fn vary_further(config: &mut Config, rng: &mut Stream) {
+    let calls = &mut config.calls;
+    if calls.retries.is_some() {
+        calls.retry_on = once_in(2, rng).then(|| vec![Failure::Refused, Failure::Reset, Failure::Timeout]);
+        calls.retry_elsewhere = once_in(2, rng).then_some(true);
+        calls.total_timeout = once_in(2, rng).then_some(Span::from_secs(1));
+    }
+    calls.reconnect = perhaps(Backoff { most: Span::from_millis(200), ..Backoff::default() }, 3, rng);
+    if let Some(Brief(breaker)) = &mut calls.breaker {
+        *breaker = Breaker {
+            rest: breaker.rest,
+            slow_call: Some(Span::from_millis(100)),
+            window: Some(BreakerWindow::Calls(10)),
+            probes: Some(2),
+            ..Breaker::default()
+        };
+    }
+    for service in config.services.values_mut() {
+        service.cores = once_in(2, rng).then_some(Cores::TWO);
+        service.wait = once_in(3, rng).then(|| between(1, 10).into());
+        service.warmup = perhaps(Warmup { lasts: Span::from_secs(1), slow: 3 }, 3, rng);
+        if let Some(Brief(limit)) = &mut service.limit {
+            limit.kind = rng.one_of(&[LimitKind::LeakyBucket, LimitKind::CoarseBucket]);
         }
     }
 }

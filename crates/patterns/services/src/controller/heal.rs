@@ -3,10 +3,10 @@
 use super::super::events::NodeEvent;
 use super::super::healing::Order;
 use super::super::healing::guard::Answer;
-use super::super::healing::settings::Action;
 use super::super::message::{Msg, Timer};
 use super::super::{ACTIONS, ACTIONS_HELD_BACK, RESTARTS};
 use super::{Controller, Known};
+use crate::config::healing::Action;
 use faultlab_core::actor::Context;
 
 impl Controller {

@@ -13,8 +13,8 @@
 //! [`compare`]: super::settings::Directory::compare
 //! [`spare`]: super::settings::Directory::spare
 
-use super::settings::Directory as Table;
 use super::{Plan, Talk};
+use crate::config::healing::Directory as Table;
 use crate::fixed::Fixed;
 use crate::message::{Installed, List, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};

@@ -1,8 +1,8 @@
 //! What a controller may do for its runbooks, and the record of what it did.
 
 use super::Order;
-use super::settings::{Action, Healing, Runbook};
 use crate::bugs::Bug;
+use crate::config::healing::{Action, Healing, Runbook};
 use crate::fixed::Fixed;
 use faultlab_core::engine::{LocalTime, Span};
 

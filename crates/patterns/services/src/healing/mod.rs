@@ -13,7 +13,6 @@
 //!
 //! | module | what it contains |
 //! |---|---|
-//! | [`settings`] | what a scenario file says, and [`problems`](settings::problems) with it |
 //! | [`runbook`], [`watch`] | the node that looks, and how it judges what it sees |
 //! | [`guard`] | what a controller may do, and the record |
 //! | [`directory`] | how lists of instances reach callers through workers and a shared directory |
@@ -25,7 +24,6 @@ pub mod directory;
 pub mod guard;
 pub mod properties;
 pub mod runbook;
-pub mod settings;
 pub mod watch;
 
 use faultlab_core::engine::ordered::OrderedMap;

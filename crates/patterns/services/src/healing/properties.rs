@@ -1,7 +1,7 @@
 //! Runbooks act within their limits, do not undo each other's work at once, and leave a record.
 
 use super::guard::{Answer, Entry};
-use super::settings::Action;
+use crate::config::healing::Action;
 use crate::controller::Controller;
 use crate::events::NodeEvent;
 use crate::message::Msg;

@@ -1,8 +1,8 @@
 //! The node that carries out a runbook: it looks at the instances of a service, and asks their controller to act.
 
-use super::settings::{Action, Runbook as Table};
 use super::watch::{Watch, sums};
 use super::{Groups, Order, Talk, Told};
+use crate::config::healing::{Action, Runbook as Table};
 use crate::fixed::Fixed;
 use crate::message::{Installed, Msg, Timer};
 use faultlab_core::actor::{Actor, Context, StateLines};

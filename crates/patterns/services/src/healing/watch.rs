@@ -1,7 +1,7 @@
 //! From what instances tell to "this is not normal".
 
-use super::settings::{Gauge, Rule, Runbook};
 use super::{Groups, Told};
+use crate::config::healing::{Gauge, Rule, Runbook};
 use faultlab_core::engine::{LocalTime, Span};
 use faultlab_policy::detecting::{Cusum, EwmaChart, Learning, Normal, Side, ThreeSigma};
 

@@ -14,13 +14,13 @@
 //! limits, faults and properties hold for proxies too.
 
 pub mod control;
-pub mod settings;
 
 use super::config::brief::Brief;
 use super::config::calls::{Call, CallSettings, Stage};
+use super::config::mesh::{Mesh, MeshProfile, Placing};
 use super::config::{Config, Endpoint, Service};
 use faultlab_core::engine::Span;
-use settings::{Mesh, Placing};
+use faultlab_scenario::SettingProblem;
 use std::borrow::Cow;
 
 /// The name of the proxies that several services share.
@@ -46,11 +46,11 @@ pub fn is_proxy(config: &Config, name: &str) -> bool {
 pub fn expanded(config: &Config) -> Cow<'_, Config> {
     let Some(Brief(mesh)) = &config.mesh else { return Cow::Borrowed(config) };
     let mut graph = config.clone();
-    graph.calls.profile = graph.calls.profile.or(mesh.profile.map(settings::MeshProfile::calls));
+    graph.calls.profile = graph.calls.profile.or(mesh.profile.map(MeshProfile::calls));
     if mesh.place == Placing::Library {
         return Cow::Owned(graph);
     }
-    let direct = mesh.to_proxy(&graph.calls);
+    let direct = to_proxy(mesh, &graph.calls);
     for (name, table) in &config.services {
         let shared = mesh.place != Placing::Sidecar;
         let proxy = if shared { SHARED.to_owned() } else { format!("{name}-proxy") };
@@ -72,7 +72,7 @@ pub fn expanded(config: &Config) -> Cow<'_, Config> {
             endpoints.push((endpoint, Endpoint { calls: vec![Stage(vec![Brief(from_proxy)])], ..Endpoint::default() }));
         }
         if !endpoints.is_empty() {
-            let service = graph.services.entry(proxy).or_insert_with(|| mesh.service(count));
+            let service = graph.services.entry(proxy).or_insert_with(|| proxy_service(mesh, count));
             service.endpoints.extend(endpoints);
             // Gateways run where their callers do, so these learn when one is gone.
             if mesh.place == Placing::Gateway && table.platform.is_some() {
@@ -84,28 +84,45 @@ pub fn expanded(config: &Config) -> Cow<'_, Config> {
     Cow::Owned(graph)
 }
 
-impl Mesh {
-    /// How a service calls its proxy.
-    fn to_proxy(&self, calls: &CallSettings) -> Call {
-        const MOST: Span = Span::from_secs(10);
-        let calls = calls.with_profile();
-        let each = calls.attempt_timeout().min(MOST);
-        let all = each.times(u64::from(calls.retries.unwrap_or(0).min(10)) + 1).min(MOST);
-        let all = all.min(calls.total_timeout.unwrap_or(MOST));
-        let own = self.direct.or(&CallSettings { timeout: Some(all), ..CallSettings::default() });
-        Call::to("").with(&own)
-    }
+/// How a service calls its proxy.
+fn to_proxy(mesh: &Mesh, calls: &CallSettings) -> Call {
+    const MOST: Span = Span::from_secs(10);
+    let calls = calls.with_profile();
+    let each = calls.attempt_timeout().min(MOST);
+    let all = each.times(u64::from(calls.retries.unwrap_or(0).min(10)) + 1).min(MOST);
+    let all = all.min(calls.total_timeout.unwrap_or(MOST));
+    let own = mesh.direct.or(&CallSettings { timeout: Some(all), ..CallSettings::default() });
+    Call::to("").with(&own)
+}
 
-    /// So many proxies.
-    fn service(&self, instances: u32) -> Service {
-        Service {
-            instances,
-            workers: self.workers,
-            queue: 10_000,
-            time: faultlab_core::engine::SpanRange::exactly(self.time).into(),
-            blocking: false,
-            startup: self.startup,
-            ..Service::default()
-        }
+/// So many proxies.
+fn proxy_service(mesh: &Mesh, instances: u32) -> Service {
+    Service {
+        instances,
+        workers: mesh.workers,
+        queue: 10_000,
+        time: faultlab_core::engine::SpanRange::exactly(mesh.time).into(),
+        blocking: false,
+        startup: mesh.startup,
+        ..Service::default()
     }
+}
+
+/// What is wrong with a mesh.
+pub fn problems(config: &Config) -> Vec<SettingProblem> {
+    let Some(mesh) = proxies(config) else { return Vec::new() };
+    let mut found = Vec::new();
+    if mesh.workers == 0 || mesh.proxies == 0 {
+        let message = "a mesh without proxies, or with proxies that do no work, passes nothing on";
+        found.push(SettingProblem::at(["config", "mesh"], message, "choose at least 1 for `workers` and `proxies`"));
+    }
+    for name in config.services.keys().filter(|name| is_proxy(config, name)) {
+        let message = format!("`{name}` has a name that the proxies of the mesh need");
+        found.push(SettingProblem::at(
+            ["config", "services", name],
+            message,
+            "let it end in something else than `-proxy`",
+        ));
+    }
+    found
 }

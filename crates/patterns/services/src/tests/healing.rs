@@ -4,7 +4,7 @@ use super::model;
 use faultlab_check::Verdict;
 use faultlab_scenario::{RunOptions, RunReport};
 use faultlab_search::explore::study::measure_at;
-use faultlab_services::healing::settings::When;
+use faultlab_services::config::healing::When;
 
 const HEAD: &str = "title = 'A test'\npattern = 'services'\nduration = '60s'\n";
 

@@ -3,14 +3,15 @@
 use super::super::calls::{self, Broken, Choice, Dropping, Pool, Route, SlowStart};
 use super::super::config::CallProfile;
 use super::super::config::calls::{Balancing, Call, CallSettings, Throttling};
+use super::super::config::mesh::Placing;
 use super::super::context::{Propagation, Target};
 use super::super::fixed::Fixed;
-use super::super::healing::settings::Healing;
 use super::super::instance::{Alternative, Step};
 use super::super::limiter::Limiter;
-use super::super::mesh::{self, settings::Placing};
+use super::super::mesh;
 use super::super::message::{Failure, List};
 use super::{Place, Topology};
+use crate::config::healing::Healing;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 use faultlab_policy::calling::{Balancer, Budget, Choose, GoZeroBreaker, Outliers, RetriesAtOnce, Throttle, Zones};

@@ -3,7 +3,7 @@
 use super::{GO_ZERO, GRPC_GO, ISTIO, LINKERD_PROXY};
 use crate::config::CallProfile;
 use crate::config::calls::CallSettings;
-use crate::mesh::settings::{Mesh, MeshProfile};
+use crate::config::mesh::{Mesh, MeshProfile};
 use faultlab_scenario::ProfileInfo;
 use serde_json::json;
 

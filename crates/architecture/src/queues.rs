@@ -81,7 +81,7 @@ impl MessageQueue {
 
 impl Config {
     /// Adds a broker for each queue to the services.
-    pub(crate) fn add_brokers(&mut self) {
+    pub fn add_brokers(&mut self) {
         self.services.extend(self.queues.iter().map(|(name, queue)| (name.clone(), queue.broker())));
     }
 }

@@ -54,17 +54,22 @@ impl Curve {
         Ok(Self { as_read, ..curve })
     }
 
+    /// In the order of their times.
+    pub fn points(&self) -> &[(Span, Rate)] {
+        &self.points
+    }
+
     pub fn peak(&self) -> Rate {
         self.peak
     }
 
     /// How its file was read, so that a wrong column or unit shows.
-    pub(crate) fn as_read(&self) -> Option<Arc<str>> {
+    pub fn as_read(&self) -> Option<Arc<str>> {
         self.as_read.clone()
     }
 
     /// How long it takes from `now` until as many requests have come as would come within `gap` at the peak. `Span::MAX` if they never do.
-    pub(crate) fn stretch(&self, now: Span, gap: Span) -> Span {
+    pub fn stretch(&self, now: Span, gap: Span) -> Span {
         // Requests are the area under the curve. It is doubled here, so that the area of a trapezoid needs no division.
         let mut needed = 2 * u128::from(gap.as_nanos()) * u128::from(self.peak.as_millihertz());
         let mut from = now.as_nanos();

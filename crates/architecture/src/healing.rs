@@ -1,7 +1,7 @@
 //! `healing`, `breaks` and `directory` of a service in a scenario file.
 
-use super::super::config::brief::{Brief, brief_settings};
-use super::super::config::{Config, Service};
+use crate::brief::{Brief, brief_settings};
+use crate::{Config, Service};
 use faultlab_core::engine::{Share, Span};
 use faultlab_scenario::{Latency, SettingProblem, help_for};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};

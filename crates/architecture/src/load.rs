@@ -34,7 +34,7 @@ faultlab_scenario::settings! {
 
 impl Load {
     /// What is wrong with the pace. A curve takes the place of its rate.
-    pub(crate) fn pace_problem(&self) -> Option<SettingProblem> {
+    pub fn pace_problem(&self) -> Option<SettingProblem> {
         if self.curve.is_some() && self.pace.think.is_some() {
             let message = "a `curve` sets the rate of an open loop, but with `think` this one is closed";
             return Some(SettingProblem::workload("curve", message, "leave out `pace` or `curve`"));
@@ -43,7 +43,7 @@ impl Load {
     }
 
     /// The pace of the clients. With a curve it is that of the peak, and the curve stretches its gaps.
-    pub(crate) fn peak_pace(&self) -> Pace {
+    pub fn peak_pace(&self) -> Pace {
         match &self.curve {
             Some(curve) => Pace { think: None, rate: Some(curve.peak()), arrivals: self.pace.arrivals },
             None => self.pace.clone(),
@@ -63,7 +63,7 @@ pub enum Popularity {
 
 impl Popularity {
     /// Among how many requests one asks for this key.
-    pub(crate) fn rarity(self, key: u32, keys: u32) -> u64 {
+    pub fn rarity(self, key: u32, keys: u32) -> u64 {
         match self {
             Self::Equal => keys.into(),
             // The weights 1/n add up to about ln(keys) + 0.58.

@@ -1,10 +1,9 @@
 //! `mesh` in `[config]` of a scenario file.
 
-use super::super::config::brief::Short;
-use super::super::config::calls::CallSettings;
-use super::super::config::{CallProfile, Config};
+use crate::CallProfile;
+use crate::brief::Short;
+use crate::calls::CallSettings;
 use faultlab_core::engine::{Span, SpanRange};
-use faultlab_scenario::SettingProblem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -78,7 +77,7 @@ faultlab_scenario::settings! {
 
 impl Mesh {
     /// The defaults of a product; without one, those of Istio's sidecars.
-    pub(crate) fn of(profile: Option<MeshProfile>) -> Self {
+    pub fn of(profile: Option<MeshProfile>) -> Self {
         let (place, micros) = match profile {
             None | Some(MeshProfile::Istio) => (Placing::Sidecar, 200),
             Some(MeshProfile::IstioAmbient) => (Placing::Gateway, 250),
@@ -115,23 +114,4 @@ impl Short for Mesh {
         let (name, _) = Placing::ALL.into_iter().find(|known| known.1 == self.place)?;
         (*self == Self { place: self.place, ..Self::default() }).then(|| name.to_owned())
     }
-}
-
-/// What is wrong with a mesh.
-pub fn problems(config: &Config) -> Vec<SettingProblem> {
-    let Some(mesh) = super::proxies(config) else { return Vec::new() };
-    let mut found = Vec::new();
-    if mesh.workers == 0 || mesh.proxies == 0 {
-        let message = "a mesh without proxies, or with proxies that do no work, passes nothing on";
-        found.push(SettingProblem::at(["config", "mesh"], message, "choose at least 1 for `workers` and `proxies`"));
-    }
-    for name in config.services.keys().filter(|name| super::is_proxy(config, name)) {
-        let message = format!("`{name}` has a name that the proxies of the mesh need");
-        found.push(SettingProblem::at(
-            ["config", "services", name],
-            message,
-            "let it end in something else than `-proxy`",
-        ));
-    }
-    found
 }

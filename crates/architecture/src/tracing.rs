@@ -1,11 +1,37 @@
 //! `[config.tracing]` and `[config.on_call]`: what is known about a run to those who operate the services.
 
 use super::brief::{Brief, brief_settings};
-use crate::context::Propagation;
 use faultlab_core::engine::{Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// In which headers a service passes on trace context, and which ones it reads.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Propagation {
+    /// `traceparent` and `tracestate` of the W3C.
+    #[default]
+    W3c,
+    /// Zipkin's `b3`.
+    B3,
+    /// All of them.
+    Both,
+    /// None: the service does not pass on what it gets.
+    None,
+}
+
+impl Propagation {
+    /// Whether a service with these headers continues the trace of a caller with those.
+    pub fn reads(self, caller: Self) -> bool {
+        match (self, caller) {
+            (_, Self::None) => false,
+            // It has spans of its own, and its tracer reads what comes. It only passes nothing on.
+            (Self::None | Self::Both, _) | (_, Self::Both) => true,
+            (own, other) => own == other,
+        }
+    }
+}
 
 /// How requests are traced, and which traces are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]

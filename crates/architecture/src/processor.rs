@@ -14,7 +14,7 @@ pub struct Cores(u32);
 impl Cores {
     /// One core, in thousandths.
     pub const ONE: u32 = 1_000;
-    pub(super) const TWO: Self = Self(2 * Self::ONE);
+    pub const TWO: Self = Self(2 * Self::ONE);
     const MOST: u32 = 10_000 * Self::ONE;
 
     /// The number in thousandths of a core. It is never 0.
@@ -64,7 +64,7 @@ brief_settings! {
 
 impl Warmup {
     /// How long a piece of work takes at an instance that has been ready for the time `age`.
-    pub(crate) fn stretch(self, work: Span, age: Span) -> Span {
+    pub fn stretch(self, work: Span, age: Span) -> Span {
         let cold = self.lasts.as_nanos().saturating_sub(age.as_nanos());
         let most = work.times(u64::from(self.slow.saturating_sub(1)));
         let extra = u128::from(most.as_nanos()) * u128::from(cold) / u128::from(self.lasts.as_nanos().max(1));

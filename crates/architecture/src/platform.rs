@@ -48,7 +48,7 @@ brief_settings! {
 
 impl Memory {
     /// How many requests fit.
-    pub(crate) fn requests(self) -> u64 {
+    pub fn requests(self) -> u64 {
         self.limit.count().saturating_sub(self.base.map_or(0, Bytes::count)) / self.per_request.count()
     }
 }
@@ -71,7 +71,7 @@ brief_settings! {
 
 impl OwnLoad {
     /// The first moment from this one on at which the load is there.
-    pub(crate) fn next_active(self, moment: Span) -> Option<Span> {
+    pub fn next_active(self, moment: Span) -> Option<Span> {
         let moment = moment.max(self.from);
         let in_period = self.since_begin(moment);
         match self.lasts.is_none_or(|lasts| in_period < lasts) {
@@ -81,7 +81,7 @@ impl OwnLoad {
     }
 
     /// How long before this moment the load last began. The moment is not before `from`.
-    pub(crate) fn since_begin(self, moment: Span) -> Span {
+    pub fn since_begin(self, moment: Span) -> Span {
         let passed = (moment - self.from).as_nanos();
         Span::from_nanos(self.every.map_or(passed, |every| passed % every.as_nanos()))
     }
@@ -111,59 +111,59 @@ impl Service {
         self.probe.is_some_and(|probe| probe.0.profile == Some(product))
     }
 
-    pub(crate) fn is_on_kubernetes(&self) -> bool {
+    pub fn is_on_kubernetes(&self) -> bool {
         self.platform == Some(Platform::Kubernetes) || self.is_probed_by(ProbeProfile::Kubernetes)
     }
 
     /// Whether its controller learns at once that a process has ended.
-    pub(crate) fn is_supervised(&self) -> bool {
+    pub fn is_supervised(&self) -> bool {
         self.is_on_kubernetes() || self.database.is_some()
     }
 
     /// Whether callers have no instance to ask while none is ready. Other balancers keep the last one, or ask all.
-    pub(crate) fn may_list_none(&self) -> bool {
+    pub fn may_list_none(&self) -> bool {
         let fails_closed = self.is_on_kubernetes() || self.is_probed_by(ProbeProfile::Haproxy);
         fails_closed && self.database.is_none() && self.directory.is_none()
     }
 
     /// HAProxy counts the interval from the end of a check. So a long timeout delays the next check by about a round.
-    pub(crate) fn rests_after_timeout(&self) -> bool {
+    pub fn rests_after_timeout(&self) -> bool {
         let is_long = self.probe.is_some_and(|probe| probe.0.timeout > probe.0.every / 2);
         is_long && self.is_probed_by(ProbeProfile::Haproxy)
     }
 
     /// Its probe. A database needs one to notice a primary that hangs.
-    pub(crate) fn probing(&self) -> Option<Probe> {
+    pub fn probing(&self) -> Option<Probe> {
         let of_database = Probe { every: Span::from_secs(1), failures: 1, ..Probe::default() };
         self.probe.map(|probe| probe.0).or(self.database.as_ref().map(|_| of_database))
     }
 
     /// How its instances stop, if the file or the platform says so. What a release says comes first.
-    pub(crate) fn stopping(&self) -> Option<Shutdown> {
+    pub fn stopping(&self) -> Option<Shutdown> {
         self.shutdown.map(|shutdown| shutdown.0).or(self.platform.map(|_| Shutdown::default()))
     }
 
     /// How a release replaces its instances: as its `rollout` says, or else as that release does.
-    pub(crate) fn replacing(&self) -> Rollout {
+    pub fn replacing(&self) -> Rollout {
         let release = self.release.unwrap_or_default().0;
         let [max_surge, max_unavailable] = [release.surge, release.missing].map(Amount::Share);
         self.rollout.map_or(Rollout { recreate: false, max_surge, max_unavailable }, |rollout| rollout.0)
     }
 
     /// The zone of an instance, counted from 0.
-    pub(crate) fn zone(&self, place: u32, zones: u32) -> u32 {
+    pub fn zone(&self, place: u32, zones: u32) -> u32 {
         self.machine.map_or(place, |machine| machine - 1) % zones
     }
 
     /// How long an instance still serves when a release stops it.
-    pub(crate) fn drain(&self) -> Span {
+    pub fn drain(&self) -> Span {
         let of_release = self.release.as_ref().map(|release| release.0.drain).filter(|drain| !drain.is_zero());
         of_release.or(self.stopping().map(|shutdown| shutdown.pre_stop)).unwrap_or_default()
     }
 
     /// Whether a release could fill a place again before callers know that its instance has gone. They would reach the new one at once,
     /// although it has another address.
-    pub(crate) fn needs_fresh_places(&self) -> bool {
+    pub fn needs_fresh_places(&self) -> bool {
         if self.release.is_none_or(|release| release.0.step.is_some()) {
             return false;
         }
@@ -172,7 +172,7 @@ impl Service {
     }
 
     /// Whether the replicas of a database answer an endpoint, where 0 is the service itself.
-    pub(crate) fn is_read(&self, endpoint: u32) -> bool {
+    pub fn is_read(&self, endpoint: u32) -> bool {
         let name = endpoint.checked_sub(1).and_then(|index| self.endpoints.keys().nth(index as usize));
         self.database.as_ref().zip(name).is_some_and(|(database, name)| database.reads.contains(name))
     }

@@ -1,0 +1,143 @@
+//! What the typed settings of a file say, and the changes that give them other values.
+
+use super::Subject;
+use crate::changes::get;
+use faultlab_architecture::calls::{Call, CallSettings, Pool};
+use faultlab_architecture::{Route, Service, service_in};
+use faultlab_core::engine::{Rate, Span};
+use faultlab_experiment::minimal;
+use faultlab_scenario::Document;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use toml::{Table, Value};
+
+impl Subject {
+    pub(crate) fn services(&self) -> impl Iterator<Item = (&str, &Service)> {
+        self.config.services.iter().map(|(name, service)| (name.as_str(), service))
+    }
+
+    /// The names of the services of which something holds.
+    pub(crate) fn services_with(&self, holds: impl Fn(&Service) -> bool) -> Vec<&str> {
+        self.services().filter(|(_, service)| holds(service)).map(|(name, _)| name).collect()
+    }
+
+    pub(crate) fn service(&self, name: &str) -> Option<&Service> {
+        self.config.services.get(name)
+    }
+
+    /// The queues, each with the service that consumes its messages.
+    pub(crate) fn consumers(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.config.queues.iter().map(|(name, queue)| (name.as_str(), queue.consuming_service()))
+    }
+
+    /// Whether the user has written this setting of a service.
+    pub(crate) fn says(&self, service: &str, setting: &str) -> bool {
+        get(&self.written, &["config", "services", service, setting]).is_some()
+    }
+
+    /// How many instances of a service run at first.
+    pub(crate) fn instances(&self, service: &str) -> Option<usize> {
+        Some(self.service(service)?.instances as usize)
+    }
+
+    /// Whether an import has made up this service or queue, or has only weak evidence that requests reach it.
+    pub(crate) fn is_unconfirmed(&self, name: &str) -> bool {
+        self.config.unconfirmed.iter().any(|unconfirmed| unconfirmed == name)
+    }
+
+    /// How long the failover of a service takes until its callers know, if it is a database that has one.
+    pub(crate) fn failover(&self, service: &str) -> Option<Span> {
+        let service = self.service(service)?;
+        Some(service.database.as_ref()?.failover).filter(|time| *time < Span::MAX).map(|it| it + service.known_after)
+    }
+
+    /// The calls to a service and its endpoints, each with the key by which a change names it. Of calls with one key, this has the first.
+    pub(crate) fn keyed_calls(&self, service: &str) -> Vec<(String, &Call)> {
+        let mut found: Vec<(String, &Call)> = Vec::new();
+        for (route, call) in self.config.routes().flat_map(|route| route.calls().map(move |call| (route, call))) {
+            for name in call.targets().filter(|name| service_in(name) == service) {
+                let key = format!("{}.{}", key_of_calls(route), Document::key(name));
+                if found.iter().all(|(other, _)| *other != key) {
+                    found.push((key, call));
+                }
+            }
+        }
+        found
+    }
+
+    /// The same, each with the settings that the file gives it.
+    pub(crate) fn call_settings(&self, service: &str) -> impl Iterator<Item = (String, CallSettings)> {
+        self.keyed_calls(service).into_iter().map(|(key, call)| (key, call.settings().or(&self.config.calls)))
+    }
+
+    /// The pools of the calls to a service, each with the key of its call.
+    pub(crate) fn pools(&self, service: &str) -> impl Iterator<Item = (String, Pool)> {
+        self.call_settings(service).filter_map(|(key, settings)| Some((key, settings.pool?.0)))
+    }
+
+    /// The first call to a service in each list of calls, with the name of its caller.
+    pub(crate) fn callers(&self, service: &str) -> Vec<(&str, &Call)> {
+        let routes = self.config.routes();
+        routes.filter_map(|route| Some((route.service, route.calls().find(|call| call.reaches(service))?))).collect()
+    }
+
+    /// The settings of all calls, those of the clients first. Each has only what it says itself.
+    pub(crate) fn all_call_settings(&self) -> impl Iterator<Item = CallSettings> {
+        let of_services = self.config.routes().flat_map(Route::calls).map(Call::settings);
+        [self.load.call.clone(), self.config.calls.clone()].into_iter().chain(of_services)
+    }
+
+    /// The points of the load's curve in their order; none if the load is steady.
+    pub(crate) fn curve(&self) -> &[(Span, Rate)] {
+        self.load.curve.as_ref().map_or(&[], |curve| curve.points())
+    }
+
+    /// The changes with which caches begin as after a long time in service.
+    pub(crate) fn aged_caches(&self) -> Vec<String> {
+        let cached = self.services_with(|service| service.cache.is_some() && service.aged_cache.is_none());
+        cached.into_iter().map(|name| format!("{}=true", key_of(name, "aged_cache"))).collect()
+    }
+
+    /// The changes that make clients ask at a steady rate.
+    pub(crate) fn at_rate(&self, rate: Rate) -> Vec<String> {
+        let said = |keys: &[&str]| get(&self.written, keys).is_some();
+        let mut changes = vec![format!("workload.pace.rate={rate}")];
+        changes.extend(said(&["workload", "pace", "think"]).then(|| "workload.pace.think=".to_owned()));
+        changes.extend(said(&["workload", "curve"]).then(|| "workload.curve=".to_owned()));
+        changes
+    }
+
+    /// A table of settings as a change writes it under this key: without the defaults. `--set` replaces a table and `[[change]]` adds to
+    /// it, so for both to give the same, it keeps the fields that the file has there.
+    pub(crate) fn concise<T: Serialize + DeserializeOwned + PartialEq>(&self, key: &str, settings: &T) -> Value {
+        let keys = crate::changes::keys(key).unwrap_or_default();
+        let written = get(&self.written, &Vec::from_iter(keys.iter().map(String::as_str)));
+        let all = Table::try_from(settings).expect("settings are a table");
+        let is_written = |name: &str| written.is_some_and(|written| written.get(name).is_some());
+        let with = |names: &[&String]| {
+            let fields = all.iter().filter(|(name, _)| is_written(name) || names.contains(name));
+            Value::Table(fields.map(|(name, value)| (name.clone(), value.clone())).collect())
+        };
+        with(&minimal(all.keys().collect(), |names| T::deserialize(with(names)).is_ok_and(|read| read == *settings)))
+    }
+
+    /// The key and the value of the change that gives a service this table of settings.
+    pub(crate) fn set<T>(&self, service: &str, setting: &str, settings: &T) -> (String, Value)
+    where
+        T: Serialize + DeserializeOwned + PartialEq,
+    {
+        let key = key_of(service, setting);
+        let value = self.concise(&key, settings);
+        (key, value)
+    }
+}
+
+/// The key of a service's setting, as a change names it.
+pub(crate) fn key_of(service: &str, setting: &str) -> String {
+    format!("config.services.{}.{setting}", Document::key(service))
+}
+
+fn key_of_calls(Route { service, endpoint, .. }: Route) -> String {
+    let endpoint = endpoint.map(|name| format!("endpoints.{}.", Document::key(name))).unwrap_or_default();
+    key_of(service, &(endpoint + "calls"))
+}
