@@ -13,7 +13,7 @@ use faultlab_architecture::Service;
 use faultlab_core::engine::Span;
 use faultlab_scenario::{Bound, Limit};
 
-/// The requests of a run at first, and if the seeds then disagree. With the latter, the limit of an M/M/c queue is found to a few percent.
+/// The requests of a run at first, and unless several seeds then agree. With the latter, the limit of an M/M/c queue is found to a few percent.
 const REQUESTS: u64 = 2_500;
 const MORE_REQUESTS: u64 = 40_000;
 
@@ -44,11 +44,12 @@ impl Sampling {
         Self { requests, ..self }
     }
 
-    /// A larger sample, if the seeds of an answer are more than 2 % apart and its runs can be longer.
+    /// A larger sample, if the runs of an answer can be longer, unless several seeds agree on it to 2 %.
     pub(super) fn refined(self, file: &Subject, answer: &Answer) -> Option<Self> {
         let (least, most) = answer.interval()?;
         let refined = self.with_requests(MORE_REQUESTS);
-        (most - least > least / 50 && refined.duration(file, most) > self.duration(file, most)).then_some(refined)
+        let is_agreed = answer.limits().len() > 1 && most - least <= least / 50;
+        (!is_agreed && refined.duration(file, most) > self.duration(file, most)).then_some(refined)
     }
 
     /// The time for its requests at a rate, if the file's is shorter and may change. A longer run would dilute faults.
