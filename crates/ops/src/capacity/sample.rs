@@ -7,12 +7,13 @@ use super::answer::Answer;
 use super::setting;
 use super::situation::FAULTS;
 use crate::Result;
-use crate::changes::{entries, get, parsed};
+use crate::changes::{entries, get};
 use crate::what_if::{SERVICES, Subject};
+use faultlab_architecture::Service;
 use faultlab_core::engine::Span;
 use faultlab_scenario::{Bound, Limit};
 
-/// The requests of a run at first, and if the seeds then disagree. With the latter, the limit of an M/M/c queue is found to a few percent.
+/// The requests of a run at first, and unless several seeds then agree. With the latter, the limit of an M/M/c queue is found to a few percent.
 const REQUESTS: u64 = 2_500;
 const MORE_REQUESTS: u64 = 40_000;
 
@@ -43,18 +44,19 @@ impl Sampling {
         Self { requests, ..self }
     }
 
-    /// A larger sample, if the seeds of an answer are more than 2 % apart and its runs can be longer.
+    /// A larger sample, if the runs of an answer can be longer, unless several seeds agree on it to 2 %.
     pub(super) fn refined(self, file: &Subject, answer: &Answer) -> Option<Self> {
         let (least, most) = answer.interval()?;
         let refined = self.with_requests(MORE_REQUESTS);
-        (most - least > least / 50 && refined.duration(file, most) > self.duration(file, most)).then_some(refined)
+        let is_agreed = answer.limits().len() > 1 && most - least <= least / 50;
+        (!is_agreed && refined.duration(file, most) > self.duration(file, most)).then_some(refined)
     }
 
     /// The time for its requests at a rate, if the file's is shorter and may change. A longer run would dilute faults.
     pub(super) fn duration(self, file: &Subject, millihertz: u64) -> Option<Span> {
         let is_free = self.is_after_loss || FAULTS.iter().all(|table| !file.written.contains_key(*table));
         let needed = Span::from_secs((self.requests * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
-        (is_free && Some(needed) > parsed(&file.complete, &["duration"])).then_some(needed)
+        (is_free && needed > file.duration).then_some(needed)
     }
 }
 
@@ -63,10 +65,10 @@ impl Sampling {
 fn is_steady(file: &Subject) -> bool {
     let is_count = |bound: &toml::Value| matches!(bound.clone().try_into(), Ok(Bound { limit: Limit::Count(1..), .. }));
     let mut bounds = entries(get(&file.written, &["expect"])).filter(|(name, _)| !name.starts_with("backlog"));
-    let is_timed = |settings| {
-        [&["release"][..], &["breaks"], &["load", "for"], &["scale", "backlog"]]
-            .iter()
-            .any(|it| get(settings, it).is_some())
+    let is_timed = |service: &Service| {
+        let is_job = service.load.is_some_and(|load| load.0.lasts.is_some());
+        let gathers = service.scale.is_some_and(|scale| scale.0.backlog.is_some());
+        service.release.is_some() || service.breaks.is_some() || is_job || gathers
     };
     file.curve().is_empty()
         && !file.written.contains_key("operation")
