@@ -49,7 +49,7 @@
  * @typedef {{ about: string, actual: string, met: boolean, name: string, situation: string, wanted: string }} Outcome
  * @typedef {{ name: string, queue: boolean, share_ppm: number }} Part
  * @typedef {{ scenarios: Scenarios, summary: Ranking }} Ranked
- * @typedef {{ events: Row[], fault_ns: number, format_version: number, late_after_ns: number, notes: string[], objective_missed: string | null, peak: number, requests_during_fault: number, resolution_ppm: number, rows: Row[], seed: number, single_points_of_failure: string[], slow: number, title: string, version: string, watched_ns: number }} Ranking
+ * @typedef {{ events: Row[], fault_ns: number, format_version: number, late_after_ns: number, notes: string[], objective_missed: string | null, peak: number, requests_during_fault: number, resolution_ppm: number, rows: Row[], seed: number, single_points_of_failure: string[], slow: number, title: string, unconfirmed_single_points: string[], version: string, watched_ns: number }} Ranking
  * @typedef {{ cut_short_at: number | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, overload: number, overload_ns: number, refused: Refused | null, result: Found, seeds: SeedLimit[] }} Recovery
  * @typedef {{ reason: string, value: number }} Refused
  * @typedef {{ at: number, changes: string[] }} Relief

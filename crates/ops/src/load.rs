@@ -190,11 +190,14 @@ impl Loaded {
     }
 
     fn events(&self) -> u64 {
-        *self.events.get_or_init(|| {
-            let own = changes::get(&self.scenario.document().0, &["limits", "events"]).and_then(Value::as_integer);
-            own.map_or(LimitsTable::default().events, i64::unsigned_abs)
-        })
+        *self.events.get_or_init(|| max_events(&self.scenario.document().0))
     }
+}
+
+/// After how many events a run of this file is stopped.
+pub(crate) fn max_events(file: &Table) -> u64 {
+    let own = changes::get(file, &["limits", "events"]).and_then(Value::as_integer);
+    own.map_or(LimitsTable::default().events, i64::unsigned_abs)
 }
 
 fn check_size(source: &Source, limits: &Limits) -> Result<()> {

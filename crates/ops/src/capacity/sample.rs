@@ -11,11 +11,14 @@ use crate::changes::{entries, get};
 use crate::what_if::{SERVICES, Subject};
 use faultlab_architecture::Service;
 use faultlab_core::engine::Span;
-use faultlab_scenario::{Bound, Limit};
+use faultlab_scenario::{Bound, Limit, RunReport};
 
 /// The requests of a run at first, and unless several seeds then agree. With the latter, the limit of an M/M/c queue is found to a few percent.
 const REQUESTS: u64 = 2_500;
 const MORE_REQUESTS: u64 = 40_000;
+
+/// A request to a large system takes hundreds of events, so its runs get fewer requests.
+const MAX_EVENTS: u64 = 500_000;
 
 /// Probes and autoscalers go on while no request comes. A run is not lengthened beyond this number of their events, or beyond a day.
 const MAX_IDLE_EVENTS: u64 = 300_000;
@@ -26,6 +29,8 @@ pub(super) struct Sampling {
     /// Zero if the file's runs keep their length.
     longest: Span,
     requests: u64,
+    /// The requests that fit into the events of a run.
+    affordable: u64,
     /// Whether the faults of its runs are a loss that happened long ago.
     pub(super) is_after_loss: bool,
 }
@@ -37,7 +42,13 @@ impl Sampling {
             let idle = file.without(FAULTS).run(&file.at_rate(setting::rate(1)), None)?;
             longest = idle.duration.times(MAX_IDLE_EVENTS / idle.stats.events.max(1)).min(DAY);
         }
-        Ok(Self { longest, requests: REQUESTS, is_after_loss })
+        Ok(Self { longest, requests: REQUESTS, affordable: u64::MAX, is_after_loss })
+    }
+
+    /// The same for a system whose requests take as many events as in this run. An overloaded one takes more, so half is left spare.
+    pub(super) fn within_events(self, file: &Subject, run: &RunReport) -> Self {
+        let events = (file.max_events() / 2).min(MAX_EVENTS);
+        Self { affordable: events * run.stats.invoked.max(1) / run.stats.events.max(1), ..self }
     }
 
     pub(super) fn with_requests(self, requests: u64) -> Self {
@@ -55,7 +66,8 @@ impl Sampling {
     /// The time for its requests at a rate, if the file's is shorter and may change. A longer run would dilute faults.
     pub(super) fn duration(self, file: &Subject, millihertz: u64) -> Option<Span> {
         let is_free = self.is_after_loss || FAULTS.iter().all(|table| !file.written.contains_key(*table));
-        let needed = Span::from_secs((self.requests * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
+        let needed =
+            Span::from_secs((self.requests.min(self.affordable) * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
         (is_free && needed > file.duration).then_some(needed)
     }
 }

@@ -88,6 +88,7 @@ impl Situation {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
         let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
         let mut written = run(self)?;
+        self.sampling = self.sampling.within_events(&self.subject, &written);
         let mut rate = Setting::rate(&self.subject, &written, self.sampling);
         let first = written.duration;
         // The second look is for work that did not end within the first run.

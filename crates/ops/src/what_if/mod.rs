@@ -15,6 +15,7 @@ pub(super) use scaled::Scaled;
 pub(super) use settings::key_of;
 
 use crate::changes;
+use crate::load::max_events;
 use crate::{Cancellation, Error, Loaded, Result, load_table};
 use faultlab_architecture::{Config, Load};
 use faultlab_core::engine::Span;
@@ -77,6 +78,11 @@ impl Subject {
         let (config, load) = architecture(scenario.pattern(), &complete);
         let duration = changes::parsed(&complete, &["duration"]).unwrap_or_default();
         Self { name, pattern, written, complete, config, load, duration, nodes: scenario.placement(), cancellation }
+    }
+
+    /// After how many events a run is stopped.
+    pub(super) fn max_events(&self) -> u64 {
+        max_events(&self.complete)
     }
 
     pub(super) fn without(&self, tables: &[&str]) -> Self {

@@ -28,7 +28,9 @@ pub(super) fn peak(parts: &[Count]) -> Option<Peak> {
     let within: Count = parts[slices.clone()].iter().sum();
     let outside = Count { bad: whole.bad - within.bad, all: whole.all - within.all };
     let is_twice = within.share().as_ppm() >= 2 * outside.share().as_ppm();
-    let is_clear = Test::ANY.among(parts.len() as u64).is_worse(within, outside);
+    // It was picked from all stretches for its excess.
+    let stretches = parts.len() * (parts.len() + 1) / 2;
+    let is_clear = Test::ANY.among(stretches as u64).is_worse(within, outside);
     // A trouble fills only a part of its first slice and of its last.
     let has_rest = parts.len() > slices.len() + 2;
     (is_twice && has_rest && is_clear).then_some(Peak { slices, within, outside })
@@ -54,7 +56,7 @@ mod tests {
     #[test]
     fn a_peak_is_more_than_chance_and_more_than_the_edges_of_a_trouble() {
         assert_eq!(peak_of(&[2, 1, 3, 100, 100, 2, 0, 1]), Some(3..5));
-        assert_eq!(peak_of(&[2, 1, 3, 9, 8, 2, 0, 1]), None);
+        assert_eq!(peak_of(&[2, 1, 3, 8, 7, 2, 0, 1]), None);
         assert_eq!(peak_of(&[10, 100, 100, 100, 5]), None);
         assert_eq!(peak_of(&[]), None);
     }

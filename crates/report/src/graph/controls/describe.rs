@@ -32,7 +32,9 @@ pub(super) fn causes(graph: &mut CallGraph, experiment: &Experiment, culprits: &
     };
     let mut all = Vec::new();
     for culprit in culprits {
-        all.extend(targets(graph, culprit, &guilty).into_iter().map(|cause| ranked(cause, culprit)));
+        // A fault that has only slowed requests down does not belong in a sentence on why they failed.
+        let as_bad = Vec::from_iter(culprits.iter().filter(|it| it.effect >= culprit.effect).map(|it| it.fault));
+        all.extend(targets(graph, culprit, &as_bad).into_iter().map(|cause| ranked(cause, culprit)));
     }
     // Another trouble is there anyway, or follows from the culprits if it also shows without the other faults.
     let reduced = experiment.with(&guilty)?;
