@@ -18,7 +18,7 @@ pub use super::policies::*;
 macro_rules! call_settings {
     ($($(#[$doc:meta])+ $field:ident: $kind:ty;)*) => {
         /// How services are called, by clients and by each other. What is left out has the default that its text names.
-        #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
         pub struct CallSettings {
             $($(#[$doc])+ #[serde(skip_serializing_if = "Option::is_none")] pub $field: Option<$kind>,)*
@@ -55,19 +55,19 @@ macro_rules! call_settings {
 
             /// What it says about how it is made.
             pub fn settings(&self) -> CallSettings {
-                CallSettings { $($field: self.$field.clone(),)* }
+                CallSettings { $($field: self.$field,)* }
             }
 
             /// The same call, made in this way.
             pub fn with(self, settings: &CallSettings) -> Self {
-                Self { $($field: settings.$field.clone(),)* ..self }
+                Self { $($field: settings.$field,)* ..self }
             }
         }
 
         impl CallSettings {
             /// These settings, and `others` for what they leave out.
             pub fn or(&self, others: &Self) -> Self {
-                Self { $($field: self.$field.clone().or_else(|| others.$field.clone()),)* }
+                Self { $($field: self.$field.or(others.$field),)* }
             }
         }
     };
@@ -87,7 +87,7 @@ call_settings! {
     /// How often a caller asks again: 0.
     retries: u32;
     /// After which kinds of failure it asks again: ["refused", "reset", "timeout", "overloaded", "error"].
-    retry_on: Vec<Failure>;
+    retry_on: Failures;
     /// Whether a retry avoids the instance that has just failed: false.
     retry_elsewhere: bool;
     /// How long it waits before it asks again, as in "25ms" or { first = "25ms", most = "1s" }: not at all.
@@ -117,7 +117,7 @@ call_settings! {
     /// {} takes the defaults of the `profile`.
     eject: Brief<Ejection>;
     /// Which kinds of failure count for `eject`, as in ["refused", "timeout"]: all. The others count as successes.
-    eject_on: Vec<Failure>;
+    eject_on: Failures;
     /// How many calls of a service a caller has open at once; it fails the others immediately: no bound.
     at_once: u32;
     /// With how many open requests a caller passes over an instance, as long as another has fewer: never.
@@ -154,7 +154,7 @@ fn is_once(times: &u32) -> bool {
 impl CallSettings {
     /// These settings, and those of their profile for what they leave out.
     pub fn with_profile(&self) -> Self {
-        let Some(profile) = self.profile else { return self.clone() };
+        let Some(profile) = self.profile else { return *self };
         let mut all = self.or(&profile.call_settings());
         // A product's limit for the whole call must not cut short the attempt that the file asks for.
         if self.total_timeout.is_none() {

@@ -3,8 +3,9 @@
 use super::brief::{Short, brief_settings, number_or_text};
 use faultlab_core::engine::{Factor, Rate, Share, Span};
 use faultlab_policy::calling::{self, Choose, Jitter, Rates, Recent};
-use schemars::JsonSchema;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::fmt;
 use std::str::FromStr;
 
@@ -26,6 +27,53 @@ pub enum Failure {
 
 impl Failure {
     pub const ALL: &'static [Self] = &[Self::Refused, Self::Reset, Self::Timeout, Self::Overloaded, Self::Error];
+}
+
+/// A set of kinds of failure. A file has it as a list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(from = "Vec<Failure>", into = "Vec<Failure>")]
+pub struct Failures(u8);
+
+impl Failures {
+    pub const ALL: Self = Self((1 << Failure::ALL.len()) - 1);
+
+    pub fn of(kinds: &[Failure]) -> Self {
+        Self(kinds.iter().fold(0, |bits, kind| bits | 1 << *kind as u8))
+    }
+
+    pub fn contains(self, kind: Failure) -> bool {
+        self.0 & 1 << kind as u8 != 0
+    }
+
+    pub fn is_empty(self) -> bool {
+        self.0 == 0
+    }
+}
+
+impl From<Vec<Failure>> for Failures {
+    fn from(kinds: Vec<Failure>) -> Self {
+        Self::of(&kinds)
+    }
+}
+
+impl From<Failures> for Vec<Failure> {
+    fn from(set: Failures) -> Self {
+        Failure::ALL.iter().copied().filter(|kind| set.contains(*kind)).collect()
+    }
+}
+
+impl JsonSchema for Failures {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        Vec::<Failure>::schema_name()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        Vec::<Failure>::json_schema(generator)
+    }
 }
 
 /// Which instance is asked.

@@ -1,14 +1,14 @@
 //! What products do unless they are told otherwise. `config/products` of the pattern `services` names the source of each value.
 
 use super::brief::Brief;
-use super::calls::{Backoff, Balancing, Budget, CallSettings, Ejection, Failure, RetriesAtOnce, Throttling};
+use super::calls::{Backoff, Balancing, Budget, CallSettings, Ejection, Failure, Failures, RetriesAtOnce, Throttling};
 use super::operations::{Probe, Scale};
 use faultlab_core::engine::{Rate, Share, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A product that calls services.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum CallProfile {
     /// go-zero's RPC client: grpc-go with 2 s, an adaptive breaker, and two random instances compared by latency and load.
@@ -41,7 +41,7 @@ impl CallProfile {
             Self::GrpcGo => CallSettings {
                 timeout: Some(Span::MAX),
                 // The status UNAVAILABLE, which retry policies usually name.
-                retry_on: Some(vec![Failure::Refused, Failure::Reset]),
+                retry_on: Some(Failures::of(&[Failure::Refused, Failure::Reset])),
                 balancer: Some(Balancing::First),
                 reconnect: Some(Brief(Backoff {
                     first: Span::from_secs(1),
@@ -62,7 +62,7 @@ impl CallProfile {
             Self::Istio => CallSettings {
                 timeout: Some(Span::MAX),
                 retries: Some(2),
-                retry_on: Some(vec![Failure::Refused]),
+                retry_on: Some(Failures::of(&[Failure::Refused])),
                 retry_elsewhere: Some(true),
                 backoff: Some(Brief(backoff)),
                 balancer: Some(Balancing::LeastOfTwo),

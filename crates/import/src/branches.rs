@@ -5,7 +5,7 @@
 
 use super::graph::{ALWAYS, Call, Endpoint, Graph, Target, Way, Work};
 use super::names::{distinct, valid};
-use super::policy::Policy;
+use super::policy::{CallProfile, CallSettings};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// The most endpoints that several choices of one service are multiplied to.
@@ -110,7 +110,7 @@ fn routes(graph: &mut Graph, place: usize) -> Option<Vec<(Target, u64)>> {
     let service = &mut graph.services[place];
     // No imported request goes to the service itself any more. One that the user adds must still reach the backends.
     for calls in service.work.stages.iter_mut().filter(|calls| has_own_settings(calls)) {
-        calls.iter_mut().for_each(|call| call.policy = Policy::default());
+        calls.iter_mut().for_each(|call| call.policy = CallSettings::default());
     }
     service.notes.push(
         "Its endpoints have the settings of each route. Its own `calls` are for requests that name none.".to_owned(),
@@ -129,7 +129,7 @@ fn is_choice(calls: &[Call]) -> bool {
 
 /// The routes of Envoy always count as different, so that its endpoints do not come and go with a timeout.
 fn has_own_settings(calls: &[Call]) -> bool {
-    is_choice(calls) && (differ(calls) || calls[0].policy.profile == Some("envoy"))
+    is_choice(calls) && (differ(calls) || calls[0].policy.profile == Some(CallProfile::Envoy))
 }
 
 fn differ(calls: &[Call]) -> bool {

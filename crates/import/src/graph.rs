@@ -1,12 +1,16 @@
 //! The graph that every notation becomes, before it is written as a scenario.
 
+use super::concise::value;
 use super::declared::Rank;
 use super::numbers::listing;
 use super::operation::Operation;
-use super::policy::{Failures, Limit, Policy};
+use super::policy::Failure::{Error, Refused, Reset, Timeout};
+use super::policy::{Balancing, Brief, CallProfile, CallSettings, Limit, any_of};
 use super::{Ignored, Recorded};
-use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
+use faultlab_core::engine::{Span, SpanRange};
+use faultlab_scenario::Latency;
+use serde::Serialize;
 
 /// How many calls of one kind are made in a row. More are made at once, since each in a row takes a line of the scenario.
 pub(super) const MOST_TURNS: usize = 200;
@@ -22,9 +26,9 @@ pub(super) struct Graph {
     pub(super) asked: OrderedMap<Target, u64>,
     pub(super) pace: Pace,
     /// How clients call.
-    pub(super) clients: Policy,
+    pub(super) clients: CallSettings,
     /// The profile of the mesh that makes all calls.
-    pub(super) mesh: Option<&'static str>,
+    pub(super) mesh: Option<CallProfile>,
     /// How long a message travels, if that was measured.
     pub(super) hop: Option<Span>,
     /// Whether the way between clients and services takes no time.
@@ -71,7 +75,7 @@ pub(super) struct Service {
     pub(super) has_spans: bool,
     pub(super) is_stateful: bool,
     /// How the rules of a mesh have it called, whoever calls it.
-    pub(super) called: Policy,
+    pub(super) called: CallSettings,
     /// How it gets a new primary, if only one of its instances can take writes.
     pub(super) failover: Option<Failover>,
     /// Whether a mesh sees only the connections to it, and no requests.
@@ -129,13 +133,25 @@ pub(super) fn note_of_lost_calls(errors: u64) -> String {
     )
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
 pub(super) enum Takes {
     Always(Span),
     LongTail { median: Span, p99: Span },
 }
 
 impl Takes {
+    pub(super) fn latency(self) -> Latency {
+        match self.quantiles() {
+            // A long tail can only be read. Its median must be above zero.
+            (median, p99) if median < p99 => {
+                let tail = Self::LongTail { median: median.max(Span::from_nanos(1)), p99 };
+                value(tail).try_into().expect("the median is above zero, and at most the p99")
+            }
+            (median, _) => SpanRange::exactly(median).into(),
+        }
+    }
+
     /// That of a service that says nothing.
     pub(super) const DEFAULT: Self = Self::Always(Span::from_millis(1));
 
@@ -176,7 +192,9 @@ pub(super) struct Call {
     pub(super) way: Way,
     /// Whether it is one of the calls that a request makes all or none of.
     pub(super) is_in_branch: bool,
-    pub(super) policy: Policy,
+    pub(super) policy: CallSettings,
+    /// Whether a sidecar retries each of its attempts too, which a scenario cannot say.
+    pub(super) hides_retries: bool,
 }
 
 /// How a call relates to its request.
@@ -195,7 +213,7 @@ pub(super) const ALWAYS: u64 = 1_000_000;
 impl Call {
     /// A call that each request makes once.
     pub(super) fn to(service: usize, weight: u64) -> Self {
-        let policy = Policy::default();
+        let policy = CallSettings::default();
         Self {
             to: Target::service(service),
             share: ALWAYS,
@@ -206,6 +224,7 @@ impl Call {
             way: Way::Waited,
             is_in_branch: false,
             policy,
+            hides_retries: false,
         }
     }
 
@@ -247,6 +266,11 @@ impl Service {
         1.0 - self.rejections.map_or(0.0, |rejections| rejections.share)
     }
 
+    /// How it gets a new primary, if it has a fixed number of replicas.
+    pub(super) fn failover_of_replicas(&self) -> Option<Failover> {
+        self.failover.filter(|_| self.instances > Some(1) && self.operation.scale.is_none())
+    }
+
     /// What it does for each kind of request.
     pub(super) fn works(&self) -> impl Iterator<Item = &Work> {
         std::iter::once(&self.work).chain(self.endpoints.iter().map(|endpoint| &endpoint.work))
@@ -273,22 +297,25 @@ impl Graph {
 
     /// Sets what clients ask: each target with its weight, and how it is called. A scenario has one policy for all clients, so different ones
     /// need a gateway.
-    pub(super) fn set_clients(&mut self, routes: Vec<(Target, u64, Policy)>) {
+    pub(super) fn set_clients(&mut self, routes: Vec<(Target, u64, CallSettings)>) {
         self.asked.clear();
-        let in_mesh = |policy: Policy| Policy { profile: policy.profile.filter(|it| Some(*it) != self.mesh), ..policy };
+        let in_mesh = |policy: CallSettings| CallSettings {
+            profile: policy.profile.filter(|it| Some(*it) != self.mesh),
+            ..policy
+        };
         if routes.windows(2).all(|pair| in_mesh(pair[0].2) == in_mesh(pair[1].2)) {
             self.clients = routes.first().map(|(.., policy)| in_mesh(*policy)).unwrap_or_default();
             routes.into_iter().for_each(|(target, weight, _)| *self.asked.entry(target).or_default() += weight);
             return;
         }
         let all = routes.iter().map(|(_, weight, _)| u128::from(*weight)).sum::<u128>().max(1);
-        let call = |(to, weight, policy): (Target, u64, Policy)| {
+        let call = |(to, weight, policy): (Target, u64, CallSettings)| {
             let share = (u128::from(weight) * u128::from(ALWAYS) / all) as u64;
             Call { to, share, way: Way::OneOf, policy, ..Call::to(to.service, weight) }
         };
         let stages = vec![routes.into_iter().map(call).collect()];
         let note = "Stands for all ways by which clients come in, because these differ in timeouts or retries. Its two instances are a guess.";
-        self.clients = Policy { timeout: Some(super::policy::NO_TIMEOUT), ..Policy::default() };
+        self.clients = CallSettings { timeout: Some(super::policy::NO_TIMEOUT), ..CallSettings::default() };
         self.asked.insert(Target::service(self.services.len()), 1);
         self.services.push(Service {
             name: "ingress".to_owned(),
@@ -306,7 +333,7 @@ impl Graph {
         let title = "A call has one layer of retries here, so only its own count. Its sidecar really repeats each attempt too, \
                      which multiplies the load on";
         for service in &mut self.services {
-            let called = service.calls().filter(|call| call.policy.hides_retries).map(|call| &names[call.to.service]);
+            let called = service.calls().filter(|call| call.hides_retries).map(|call| &names[call.to.service]);
             let note = listing(title, OrderedSet::from_iter(called));
             service.notes.extend(note);
         }
@@ -318,10 +345,10 @@ impl Graph {
         let mesh = self.mesh;
         let mut called = OrderedSet::new();
         for call in self.calls_mut().filter(|call| call.way != Way::Queued && opaque[call.to.service]) {
-            if call.policy.profile.or(mesh) == Some("istio") {
+            if call.policy.profile.or(mesh) == Some(CallProfile::Istio) {
                 call.policy.retries = call.policy.retries.or(Some(0));
                 called.insert(call.to.service);
-            } else if call.policy.profile == Some("linkerd") {
+            } else if call.policy.profile == Some(CallProfile::Linkerd) {
                 call.policy.profile = None;
             }
         }
@@ -332,7 +359,7 @@ impl Graph {
 
     /// Calls need not repeat the profile of a mesh that makes them all, and weights that no call follows are not allowed.
     pub(super) fn drop_needless_settings(&mut self) {
-        if self.calls_mut().all(|call| call.policy.balancer != Some("weighted-round-robin")) {
+        if self.calls_mut().all(|call| call.policy.balancer != Some(Balancing::WeightedRoundRobin)) {
             for service in self.services.iter_mut().filter(|service| !service.operation.weights.is_empty()) {
                 service.operation.weights.clear();
                 service.notes.push("No call follows the weights of its instances.".to_owned());
@@ -345,10 +372,10 @@ impl Graph {
     /// Gives services the limits that their rejections stand for. Proxies eject for 5xx, so these answers must eject no instance.
     pub(super) fn add_limits(&mut self, limits: &[Option<Limit>]) {
         for (service, limit) in self.services.iter_mut().zip(limits) {
-            service.operation.limit = service.operation.limit.or(*limit);
+            service.operation.limit = service.operation.limit.or(limit.map(Brief));
         }
         for call in self.calls_mut().filter(|call| limits.get(call.to.service).is_some_and(Option::is_some)) {
-            call.policy.eject_on = call.policy.eject_on.or(Failures::named(&["refused", "reset", "timeout", "error"]));
+            call.policy.eject_on = call.policy.eject_on.or(any_of(&[Refused, Reset, Timeout, Error]));
         }
     }
 

@@ -6,11 +6,12 @@
 use super::declared::Rank;
 use super::graph::{ALWAYS, Call, Graph, Takes, Way};
 use super::numbers::rate;
-use super::policy::Policy;
+use super::policy::{CallProfile, CallSettings, has_timeout};
 use super::sizing::{self, Sizes};
 use super::write;
+use faultlab_architecture::Guessed;
 use faultlab_core::engine::Span;
-use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 /// Something that a scenario needs and no file said.
 #[derive(Clone, Debug)]
@@ -50,14 +51,16 @@ pub(super) fn assumed(graph: &Graph, sizes: &Sizes) -> Vec<String> {
 }
 
 /// The same as the setting `guessed` lists them.
-pub(super) fn names(graph: &Graph, sizes: &Sizes) -> Vec<&'static str> {
-    let names: OrderedSet<&str> = assumptions(graph, sizes).into_iter().map(|(name, ..)| name).collect();
-    names.into_iter().collect()
+pub(super) fn names(graph: &Graph, sizes: &Sizes) -> Vec<Guessed> {
+    let mut names = Vec::from_iter(assumptions(graph, sizes).into_iter().map(|(name, ..)| name));
+    names.order_by_key(|name| format!("{name:?}"));
+    names.dedup();
+    names
 }
 
-/// The setting `unconfirmed`, or nothing. It lists the queues and services that the import has made up, those that requests
+/// The setting `unconfirmed`. It lists the queues and services that the import has made up, those that requests
 /// reach only by calls that names suggest, and the calls that rest on names or on the order of starts.
-pub(super) fn unconfirmed<'g>(graph: &Graph, queues: impl Iterator<Item = &'g String>) -> String {
+pub(super) fn unconfirmed<'g>(graph: &Graph, queues: impl Iterator<Item = &'g String>) -> Vec<String> {
     let rank = |from: usize, call: &Call| graph.weak_calls.get(&(from, call.to.service)).copied();
     let reached = |graph: &Graph| {
         let mut reached = OrderedSet::new();
@@ -74,13 +77,11 @@ pub(super) fn unconfirmed<'g>(graph: &Graph, queues: impl Iterator<Item = &'g St
     let guessed: OrderedSet<usize> = reached(graph).difference(&reached(&stated)).copied().collect();
     let services =
         graph.services.iter().enumerate().filter(|(place, it)| it.known_as.is_empty() || guessed.contains(place));
-    let names = queues.cloned().chain(services.map(|(_, service)| service.name.clone())).chain(calls);
-    let lines = String::from_iter(names.map(|name| format!("    \"{name}\",\n")));
-    if lines.is_empty() { lines } else { format!("unconfirmed = [\n{lines}]\n") }
+    queues.cloned().chain(services.map(|(_, service)| service.name.clone())).chain(calls).collect()
 }
 
 /// Its name in `guessed`, what is assumed, another value in words, and the change to that value.
-type Assumption = (&'static str, String, &'static str, Change);
+type Assumption = (Guessed, String, &'static str, Change);
 
 fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
     let mut all = Vec::new();
@@ -88,25 +89,27 @@ fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
         |name, assumed: &str, otherwise, change: Change| all.push((name, assumed.to_owned(), otherwise, change));
     let calls = || graph.services.iter().flat_map(|service| service.calls()).filter(|call| call.way != Way::Queued);
     if graph.pace.is_guess {
-        guess("rate", &format!("a rate of {}", rate(sizes.pace)), "three times the rate", |_, sizes| sizes.pace *= 3);
+        guess(Guessed::Rate, &format!("a rate of {}", rate(sizes.pace)), "three times the rate", |_, sizes| {
+            sizes.pace *= 3
+        });
     }
     if !graph.has_times {
-        guess("time", "how long services work", "three times as long", |graph, _| work_longer(graph));
+        guess(Guessed::Time, "how long services work", "three times as long", |graph, _| work_longer(graph));
     }
     if graph.calls_are_guessed && calls().any(|call| call.way == Way::Waited) {
-        guess("calls", "each request makes every call", "half of them do", |graph, _| {
+        guess(Guessed::Calls, "each request makes every call", "half of them do", |graph, _| {
             graph.calls_mut().filter(|call| call.way == Way::Waited).for_each(|call| call.share = ALWAYS / 2);
         });
     }
     // A recording shows which calls a request can do without only if they fail in it.
     let is_recorded = graph.hop.is_some();
     if (graph.calls_are_guessed || is_recorded) && calls().any(|call| call.way != Way::Queued && !call.optional) {
-        guess("calls", "a failed call fails its request", "all calls optional", |graph, _| {
+        guess(Guessed::Calls, "a failed call fails its request", "all calls optional", |graph, _| {
             graph.calls_mut().for_each(|call| call.optional = true);
         });
     }
     if !graph.services.iter().all(|service| service.operation.has_workers()) {
-        guess("workers", "the workers of an instance", "ten times as many", |graph, sizes| {
+        guess(Guessed::Workers, "the workers of an instance", "ten times as many", |graph, sizes| {
             for (workers, _) in
                 sizes.workers.iter_mut().zip(&graph.services).filter(|(_, it)| !it.operation.has_workers())
             {
@@ -115,25 +118,25 @@ fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
         });
     }
     if sizes.computing.iter().any(Option::is_some) {
-        guess("time", "how much of the work needs a core", "three times as much", |_, sizes| {
+        guess(Guessed::Time, "how much of the work needs a core", "three times as much", |_, sizes| {
             sizes.computing.iter_mut().flatten().for_each(|part| *part *= 3.0);
         });
     }
-    if graph.mesh.is_none() && (!graph.clients.has_timeout() || calls().any(|call| !call.policy.has_timeout())) {
+    if graph.mesh.is_none() && (!has_timeout(graph.clients) || calls().any(|call| !has_timeout(call.policy))) {
         let timeout = sizes.timeout.unwrap_or(sizing::TIMEOUT);
-        guess("timeout", &format!("a timeout of {timeout}"), "five times as long", |_, sizes| {
+        guess(Guessed::Timeout, &format!("a timeout of {timeout}"), "five times as long", |_, sizes| {
             sizes.timeout = Some(sizes.timeout.unwrap_or(sizing::TIMEOUT).times(5));
         });
     }
     if calls().any(|call| waits_for_sidecar(call, graph.mesh)) {
-        guess("timeout", "no timeout where the mesh has none", "one in the program", |graph, sizes| {
+        guess(Guessed::Timeout, "no timeout where the mesh has none", "one in the program", |graph, sizes| {
             let mesh = graph.mesh;
             let calls = graph.calls_mut().filter(|call| call.way != Way::Queued && waits_for_sidecar(call, mesh));
             calls.for_each(|call| call.policy.timeout = sizes.timeout.or(Some(sizing::TIMEOUT)));
         });
     }
     if graph.mesh.is_none() && calls().any(lacks_retries) {
-        guess("retries", "no retries where none is stated", "two retries", |graph, _| {
+        guess(Guessed::Retries, "no retries where none is stated", "two retries", |graph, _| {
             graph.calls_mut().filter(|call| lacks_retries(call)).for_each(|call| call.policy.retries = Some(2));
         });
     }
@@ -142,13 +145,13 @@ fn assumptions(graph: &Graph, sizes: &Sizes) -> Vec<Assumption> {
 
 /// Istio retries by default.
 fn lacks_retries(call: &Call) -> bool {
-    call.policy.retries.is_none() && call.policy.profile != Some("istio")
+    call.policy.retries.is_none() && call.policy.profile != Some(CallProfile::Istio)
 }
 
 /// A sidecar has no timeout by default. Its program may well have one.
-fn waits_for_sidecar(call: &Call, mesh: Option<&str>) -> bool {
-    let Policy { profile, timeout, total_timeout, .. } = call.policy;
-    matches!(profile.or(mesh), Some("istio" | "linkerd")) && timeout.or(total_timeout).is_none()
+fn waits_for_sidecar(call: &Call, mesh: Option<CallProfile>) -> bool {
+    let CallSettings { profile, timeout, total_timeout, .. } = call.policy;
+    matches!(profile.or(mesh), Some(CallProfile::Istio | CallProfile::Linkerd)) && timeout.or(total_timeout).is_none()
 }
 
 fn work_longer(graph: &mut Graph) {

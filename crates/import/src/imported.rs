@@ -3,7 +3,7 @@
 use super::graph::Graph;
 use super::guesses::{self, Guess, TRIAL};
 use super::sizing::{self, Sizes};
-use super::{Ignored, write};
+use super::{Ignored, concise, write};
 use faultlab_core::engine::Span;
 
 /// How many requests of clients a replay has, so that its p99 rests on some dozen.
@@ -66,7 +66,12 @@ impl Imported {
 
     /// How the rules of a mesh have a service called, as lines of TOML.
     pub fn policy_of(&self, service: &str) -> Vec<String> {
-        self.graph.services.iter().filter(|own| own.name == service).flat_map(|own| own.called.written()).collect()
+        self.graph
+            .services
+            .iter()
+            .filter(|own| own.name == service)
+            .flat_map(|own| concise::lines(own.called))
+            .collect()
     }
 
     /// What was recorded, if traces or metrics tell.

@@ -9,12 +9,14 @@
 //! 3. What is declared becomes an `Inventory`: `compose`, `kubernetes` and `configured`. `declared` adds its sizes and policies to the
 //!    measured graph, or makes a graph of it alone. `document` finds the fields that none of these has read.
 //! 4. `cycles` and `thinning` leave out what no scenario may have, and `sizing` adds what a run needs and no source has.
-//! 5. `write` makes the text with the help of `branches`, and `guesses` the scenarios that test what was guessed. This layer uses no pattern, and runs nothing.
+//! 5. `model` makes the typed settings with the help of `branches`. `concise` leaves out their defaults, and `write` adds layout and
+//!    comments. `guesses` makes the scenarios that test what was guessed. This layer uses no pattern, and runs nothing.
 //!
 //! The same files give the same text.
 
 mod branches;
 mod compose;
+mod concise;
 mod configured;
 mod cycles;
 mod declared;
@@ -28,6 +30,7 @@ mod json;
 mod kind;
 mod kubernetes;
 mod metrics;
+mod model;
 mod names;
 mod numbers;
 mod operation;

@@ -1,6 +1,6 @@
 //! Numbers and lists as a reader of the file wants them: with three digits that matter, and with their first names.
 
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Rate, Share, Span};
 
 pub(super) use faultlab_core::engine::printable::count;
 
@@ -65,14 +65,10 @@ pub(super) fn few(names: &[String]) -> String {
     }
 }
 
-/// A rate, from the number of events in 1,000 seconds: `1.5/s`.
-pub(super) fn rate(per_thousand_seconds: u64) -> String {
+/// A rate with three digits, from the number of events in 1,000 seconds.
+pub(super) fn rate(per_thousand_seconds: u64) -> Rate {
     let number = rounded(per_thousand_seconds.max(1));
-    let (whole, rest) = (number / 1_000, number % 1_000);
-    if rest == 0 {
-        return format!("{whole}/s");
-    }
-    format!("{whole}.{}/s", format!("{rest:03}").trim_end_matches('0'))
+    format!("{}.{:03}/s", number / 1_000, number % 1_000).parse().expect("it is a rate above zero")
 }
 
 #[cfg(test)]

@@ -1,22 +1,23 @@
-//! How a service is operated, as far as the files say it. The fields are those of a service in a scenario.
+//! How a service is operated, as far as the files say it. Unlike the settings of a scenario, it tells a stated default from
+//! silence, so that several files can complete each other.
 
 use super::numbers::clamped;
 use super::policy::Limit;
-use super::write::{concise, table, value};
 use faultlab_architecture::brief::Brief;
-use faultlab_core::engine::Span;
-use toml::Table;
+use faultlab_architecture::{Cores, Platform, Service};
+use faultlab_core::engine::{Span, SpanRange};
 
+pub(super) use faultlab_architecture::ServiceProfile;
 pub(super) use faultlab_architecture::operations::{Probe, Ramp, Scale, Shutdown};
 pub(super) use faultlab_architecture::rollout::*;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Operation {
     /// The product that answers requests.
-    pub(super) profile: Option<&'static str>,
+    pub(super) profile: Option<ServiceProfile>,
     pub(super) workers: Option<u64>,
     pub(super) queue: Option<u64>,
-    pub(super) limit: Option<Limit>,
+    pub(super) limit: Option<Brief<Limit>>,
     /// Of the instances. A scenario refuses them unless a call has the balancer `weighted-round-robin`.
     pub(super) weights: Vec<u64>,
     /// The limit of an instance, in thousandths of a core.
@@ -50,13 +51,16 @@ impl Operation {
 
     /// Whether a file or a product says how many workers an instance has.
     pub(super) fn has_workers(&self) -> bool {
-        self.workers.is_some() || self.profile == Some("tomcat")
+        self.workers.is_some() || self.profile == Some(ServiceProfile::Tomcat)
+    }
+
+    /// Whether the files say nothing about it but its product and its machine.
+    pub(super) fn is_plain(&self) -> bool {
+        *self == Self { profile: self.profile, machine: self.machine.clone(), ..Self::default() }
     }
 
     /// The settings of a service with so many instances.
-    pub(super) fn written(&self, instances: u64) -> Table {
-        let weights = Vec::from_iter(self.weights.iter().take(instances as usize).copied().map(clamped));
-        let instances = clamped(instances);
+    pub(super) fn settings(&self, instances: u32) -> Service {
         // A pod is killed at the end of its grace period, even in its hook.
         let shutdown = self.pod.map(|pod| Shutdown { pre_stop: pod.pre_stop.min(pod.grace), ..pod });
         let probe = self.probe.map(|probe| Probe {
@@ -71,21 +75,24 @@ impl Operation {
             max: scale.max.max(instances),
             ..scale
         });
-        let cores = if self.has_no_limit { "cores" } else { "cpu_limit" };
-        table([
-            ("profile", self.profile.map(value)),
-            ("workers", self.workers.map(|workers| value(clamped(workers).max(1)))),
-            ("queue", self.queue.map(clamped).map(value)),
-            ("limit", self.limit.map(|it| concise(it, &["rate", "burst"]))),
-            ("weights", (!weights.is_empty()).then(|| value(weights))),
-            ("platform", self.pod.map(|_| value("kubernetes"))),
-            ("known_after", self.pod.map(|_| value("1s"))),
-            ("shutdown", shutdown.filter(|it| *it != Shutdown::default()).map(|it| concise(it, &[]))),
-            (cores, self.millicores.map(|cores| value(format!("{cores}m")))),
-            ("rollout", self.rollout.map(|it| concise(Brief(it), &["max_surge", "max_unavailable"]))),
-            ("startup", self.startup.map(value)),
-            ("probe", probe.map(|it| concise(it, &["every"]))),
-            ("scale", scale.map(|it| concise(it, &["max"]))),
-        ])
+        let cores = self.millicores.map(clamped).map(Cores::from_thousandths);
+        let base = Service::of(self.profile);
+        Service {
+            instances,
+            workers: self.workers.map_or(base.workers, |workers| clamped(workers).max(1)),
+            queue: self.queue.map_or(base.queue, clamped),
+            limit: self.limit,
+            weights: self.weights.iter().take(instances as usize).copied().map(clamped).collect(),
+            platform: self.pod.and(Some(Platform::Kubernetes)),
+            known_after: self.pod.map_or(base.known_after, |_| Span::from_secs(1)),
+            shutdown: shutdown.filter(|it| *it != Shutdown::default()).map(Brief),
+            cores: cores.filter(|_| self.has_no_limit),
+            cpu_limit: cores.filter(|_| !self.has_no_limit),
+            rollout: self.rollout.map(Brief),
+            startup: self.startup.map_or(base.startup, SpanRange::exactly),
+            probe: probe.map(Brief),
+            scale: scale.map(Brief),
+            ..base
+        }
     }
 }

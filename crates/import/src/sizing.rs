@@ -145,7 +145,7 @@ fn limit(service: &Service, pace: f64) -> Option<Limit> {
         if loss(middle) > rejections.share { low = middle } else { high = middle }
     }
     let per_second = high * pace * rejections.requests / instances;
-    Some(Limit { rate: rate((per_second * 1e3) as u64).parse().ok()?, ..Limit::default() })
+    Some(Limit { rate: rate((per_second * 1e3) as u64), ..Limit::default() })
 }
 
 /// How many requests each work gets for one of a client. `order` has callers before the called.

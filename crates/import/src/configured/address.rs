@@ -1,7 +1,7 @@
 //! Addresses in the files of frameworks. These are often written for one machine, on which only ports tell servers apart.
 
 use crate::declared::Backend;
-use crate::policy::Policy;
+use crate::policy::CallSettings;
 use std::net::Ipv4Addr;
 use std::rc::Rc;
 
@@ -68,7 +68,7 @@ impl<'t> Address<'t> {
     }
 
     /// The store here. Without a host name it has that of its product.
-    pub(crate) fn store(self, product: &str, policy: Policy) -> Backend {
+    pub(crate) fn store(self, product: &str, policy: CallSettings) -> Backend {
         let name = match self.port {
             _ if self.is_named() => self.host.to_owned(),
             Some(port) if USUAL_PORTS.iter().all(|(_, usual)| *usual != port) => format!("{product}-{port}"),

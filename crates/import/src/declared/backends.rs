@@ -7,6 +7,7 @@ use super::products;
 use super::{Backend, Component, Inventory, published_alias};
 use crate::configured::{Address, port_alias};
 use crate::numbers::listing;
+use crate::policy::Balancing;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -202,7 +203,7 @@ impl Component {
         self.instances = self.instances.or(backend.instances.filter(|_| !self.has_container()));
         let own = &mut self.operation;
         own.complete(told);
-        let is_weighted = backend.policy.balancer == Some("weighted-round-robin");
+        let is_weighted = backend.policy.balancer == Some(Balancing::WeightedRoundRobin);
         if own.weights.is_empty() && is_weighted && self.instances == Some(told.weights.len() as u64) {
             own.weights.clone_from(&told.weights);
         }

@@ -6,8 +6,8 @@ use super::products::{self, Subject, patterns, repository};
 use crate::document::Node;
 use crate::graph::Service;
 use crate::names::file_name;
-use crate::operation::Operation;
-use crate::policy::Policy;
+use crate::operation::{Operation, ServiceProfile};
+use crate::policy::{CallProfile, CallSettings};
 use crate::words;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -42,7 +42,7 @@ pub(crate) struct Component {
     /// The upstreams whose servers have got their own parts of the limits.
     pub(crate) upstreams_apart: OrderedSet<String>,
     /// How its framework calls the programs that are none of these.
-    pub(crate) usual_policy: Policy,
+    pub(crate) usual_policy: CallSettings,
     /// Whether a file shows that it accepts connections, as by a port.
     pub(crate) listens: bool,
     /// Whether its backends are routes, of which each request takes one.
@@ -60,7 +60,7 @@ pub(crate) struct Component {
     /// Whether its settings say that it reads messages and sends none. It may answer requests too.
     pub(crate) reads_messages: bool,
     /// The profile of the mesh that makes its calls.
-    pub(crate) mesh: Option<&'static str>,
+    pub(crate) mesh: Option<CallProfile>,
     /// The workloads of which it consists, if there are several. A recording may tell them apart.
     pub(crate) versions: Vec<Component>,
     /// What declares it. If it is left out, nothing in there matters.
@@ -133,7 +133,7 @@ pub(crate) struct Backend {
     pub(crate) is_filter: bool,
     /// Its part of a proxy's requests. A proxy has one backend for each route, so a host may come several times.
     pub(crate) weight: u64,
-    pub(crate) policy: Policy,
+    pub(crate) policy: CallSettings,
 }
 
 impl Component {
@@ -199,7 +199,8 @@ impl Component {
     /// Gives a service of the scenario all but its calls and its instances.
     pub(super) fn describe(&self, service: &mut Service) {
         let role = self.role();
-        let has_threads = patterns().threaded.matches(&self.image) || self.operation.profile == Some("tomcat");
+        let has_threads =
+            patterns().threaded.matches(&self.image) || self.operation.profile == Some(ServiceProfile::Tomcat);
         service.operation = self.operation.clone();
         service.origin.clone_from(&self.origin);
         service.notes.extend(self.notes.iter().cloned());

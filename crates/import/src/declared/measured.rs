@@ -6,7 +6,7 @@ use super::products;
 use super::{Component, Entry, Inventory, Route, addresses, calls};
 use crate::graph::{ALWAYS, Graph, Service, Way};
 use crate::numbers::{list, listing};
-use crate::policy::{Failures, Policy};
+use crate::policy::{self, CallProfile, CallSettings, Failures, hides_retries};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 
 impl Inventory {
@@ -225,12 +225,12 @@ impl Inventory {
             let own = routes[service].iter().copied().filter(|route| route.applies_in(mesh));
             let (destinations, directing): (Vec<_>, Vec<_>) = own.partition(|route| route.to.is_empty());
             let directing = if is_sidecar { &directing[..] } else { &[] };
-            Policy { profile: mesh, ..policy_of_call(&hosts, through.is_some(), directing, &destinations) }
+            CallSettings { profile: mesh, ..policy_of_call(&hosts, through.is_some(), directing, &destinations) }
         };
-        let mut of_gateway: Vec<Option<Policy>> = vec![None; names.len()];
+        let mut of_gateway: Vec<Option<CallSettings>> = vec![None; names.len()];
         for entry in &self.entries {
             for service in entry.to.iter().filter(|(_, weight)| *weight > 0).flat_map(|(host, _)| named(host)) {
-                let policy = entry.policy.or(routed(service, entry.policy.profile, false, &[], None));
+                let policy = entry.policy.or(&routed(service, entry.policy.profile, false, &[], None));
                 if *of_gateway[service].get_or_insert(policy) != policy {
                     graph.about.push(format!(
                         "The routes to {} differ in timeouts or retries. All requests take the first.",
@@ -260,14 +260,16 @@ impl Inventory {
                 let own = own.or(components().next().filter(|_| !stores[call.to.service]).map(|it| it.usual_policy));
                 // What the traces show of a policy is a lower bound, so the files count more.
                 let was_retried = call.policy.retries.is_some();
-                call.policy = own
-                    .unwrap_or_default()
-                    .through(of_gateway[call.to.service].filter(|_| is_gateway).unwrap_or_else(|| {
-                        routed(call.to.service, mesh, true, places, through.get(&call.to.service).map(String::as_str))
-                    }))
-                    .or(call.policy);
+                let sidecar = of_gateway[call.to.service].filter(|_| is_gateway).unwrap_or_else(|| {
+                    routed(call.to.service, mesh, true, places, through.get(&call.to.service).map(String::as_str))
+                });
+                call.policy = policy::through(own.unwrap_or_default(), sidecar).or(&call.policy);
+                call.hides_retries = own.is_some_and(|own| hides_retries(own, sidecar));
                 // Linkerd's metrics count each attempt, and the scenario would repeat the failed ones once more.
-                if graph.counts_attempts && call.policy.profile == Some("linkerd") && call.policy.retries > Some(0) {
+                if graph.counts_attempts
+                    && call.policy.profile == Some(CallProfile::Linkerd)
+                    && call.policy.retries > Some(0)
+                {
                     call.share = (call.share * ALWAYS.saturating_sub(errors[call.to.service]) / ALWAYS).max(1);
                     call.optional = false;
                 }
@@ -287,7 +289,7 @@ impl Inventory {
 
 /// The policy of a call of the first of these Services, which have the same pods. A recording names the Service to which a route has
 /// led, and the policy of a destination is that of the same.
-fn policy_of_call(hosts: &[&str], is_recorded: bool, directing: &[&Route], destinations: &[&Route]) -> Policy {
+fn policy_of_call(hosts: &[&str], is_recorded: bool, directing: &[&Route], destinations: &[&Route]) -> CallSettings {
     // `cart#v1.shop.svc` is a subset of `cart.shop.svc`.
     let position = |host: &str| {
         let name = host.split(['.', '#']).next();
@@ -302,5 +304,5 @@ fn policy_of_call(hosts: &[&str], is_recorded: bool, directing: &[&Route], desti
     let reached = route.and_then(|route| target(route)).unwrap_or(0);
     let destination = destinations.iter().find(|rule| position(&rule.host).is_none_or(|position| position == reached));
     let [of_route, of_destination] = [route, destination].map(|rule| rule.map(|rule| rule.policy).unwrap_or_default());
-    of_route.or(of_destination)
+    of_route.or(&of_destination)
 }

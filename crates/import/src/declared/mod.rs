@@ -28,10 +28,11 @@ pub(super) use products::{
 };
 
 use super::Refusal;
+use super::concise;
 use super::document::Node;
 use super::graph::Graph;
 use super::numbers::{list, listing};
-use super::policy::Policy;
+use crate::policy::{Balancing, CallProfile, CallSettings};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -42,7 +43,7 @@ pub(super) struct Inventory {
     pub(super) routes: Vec<Route>,
     pub(super) entries: Vec<Entry>,
     /// The profile of the service mesh.
-    pub(super) mesh: Option<&'static str>,
+    pub(super) mesh: Option<CallProfile>,
     /// What the reader should know.
     pub(super) about: Vec<String>,
 }
@@ -51,30 +52,30 @@ pub(super) struct Inventory {
 #[derive(Debug)]
 pub(super) struct Route {
     /// The mesh that follows it. If that is not known, all callers do.
-    pub(super) mesh: Option<&'static str>,
+    pub(super) mesh: Option<CallProfile>,
     pub(super) source: Rc<Node>,
     pub(super) host: String,
     /// The hosts that get the calls, with weights. If there is none, the host itself does.
     pub(super) to: Vec<(String, u64)>,
-    pub(super) policy: Policy,
+    pub(super) policy: CallSettings,
 }
 
 /// A route on which an ingress or a gateway sends clients to hosts with weights.
 #[derive(Debug, PartialEq)]
 pub(super) struct Entry {
     pub(super) to: Vec<(String, u64)>,
-    pub(super) policy: Policy,
+    pub(super) policy: CallSettings,
 }
 
 impl Entry {
-    pub(super) fn to(host: String, policy: Policy) -> Self {
+    pub(super) fn to(host: String, policy: CallSettings) -> Self {
         Self { to: vec![(host, 1)], policy }
     }
 }
 
 impl Route {
     /// A rule acts in the proxy of the caller, so one outside of the mesh does not follow it.
-    fn applies_in(&self, mesh: Option<&str>) -> bool {
+    fn applies_in(&self, mesh: Option<CallProfile>) -> bool {
         self.mesh.is_none() || self.mesh == mesh
     }
 }
@@ -112,20 +113,22 @@ impl Inventory {
         let outside: Vec<&str> = programs.filter(|it| it.mesh != self.mesh).map(|it| &*it.name).collect();
         if let Some(mesh) = self.mesh.take_if(|_| !outside.is_empty()) {
             self.about.push(format!(
-                "These have no sidecar of {mesh}, or call pods past it, so they follow none of its rules: {}.",
+                "These have no sidecar of {}, or call pods past it, so they follow none of its rules: {}.",
+                concise::name(mesh),
                 list(&outside)
             ));
         }
         // What a profile says beside its retries and its balancer must not reach nginx, or the connections to a store.
         let is_retried_outside = |entry: &Entry| entry.policy.profile.is_none() && entry.policy.retries > Some(0);
-        let is_passed_on = |it: &Component| self.mesh == Some("linkerd") && it.is_opaque && it.instances > Some(1);
+        let is_passed_on =
+            |it: &Component| self.mesh == Some(CallProfile::Linkerd) && it.is_opaque && it.instances > Some(1);
         if self.entries.iter().any(is_retried_outside) || self.components.iter().any(is_passed_on) {
             self.mesh = None;
         }
         // Clients that come through a load balancer or another product's gateway have no sidecar either.
-        let plain = Policy { retries: Some(0), balancer: Some("round-robin"), ..Policy::default() };
+        let plain = CallSettings { retries: Some(0), balancer: Some(Balancing::RoundRobin), ..CallSettings::default() };
         for entry in self.entries.iter_mut().filter(|entry| self.mesh.is_some() && entry.policy.profile.is_none()) {
-            entry.policy = entry.policy.or(plain);
+            entry.policy = entry.policy.or(&plain);
         }
     }
 

@@ -3,7 +3,8 @@
 use super::directory::Directory;
 use super::{Backend, Component, Inventory, products};
 use crate::configured::container_at;
-use crate::numbers::list;
+use crate::numbers::{clamped, list};
+use crate::policy::{Balancing, keep_part_of_limits};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -58,7 +59,8 @@ impl Inventory {
             }
             // The balancer `first` would make standbys of the primary's own replicas too.
             let backends = || self.components[*proxy].backends.iter().filter(|backend| backend.name == *name);
-            let has_standby = backends().any(|backend| backend.weight == 0 && backend.policy.balancer == Some("first"));
+            let has_standby =
+                backends().any(|backend| backend.weight == 0 && backend.policy.balancer == Some(Balancing::First));
             if has_standby && backends().any(|it| it.weight > 0 && replicas(&it.host, Some(*proxy)) > Some(1)) {
                 let proxy = &mut self.components[*proxy];
                 proxy.backends.iter_mut().filter(|it| it.name == *name).for_each(|it| it.policy.balancer = None);
@@ -154,7 +156,7 @@ impl Component {
             let container = backend.container(directory, &self.namespace);
             let is_own = |server: &String| owners.get(server) == Some(&container);
             let servers = counts.get(&container).copied().unwrap_or(1);
-            backend.policy.keep_part_of_limits(servers, weights[&container], whole);
+            keep_part_of_limits(&mut backend.policy, clamped(servers), weights[&container], whole);
             backend.instances = Some(servers).filter(|servers| container.is_none() && *servers > 1);
             let all = std::mem::take(&mut backend.operation.weights).into_iter().zip(&*backend.servers);
             let own = all.filter(|(_, server)| backend.instances.is_some() && is_own(server));

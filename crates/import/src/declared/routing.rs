@@ -4,7 +4,7 @@ use super::directory::{Directory, first_label};
 use super::{Component, Entry, Inventory, Route};
 use crate::graph::{ALWAYS, Graph, Target};
 use crate::numbers::{list, listing};
-use crate::policy::Policy;
+use crate::policy::CallSettings;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -14,7 +14,7 @@ pub(super) struct Destination {
     pub(super) place: usize,
     /// In parts per million.
     pub(super) share: u64,
-    pub(super) policy: Policy,
+    pub(super) policy: CallSettings,
 }
 
 pub(super) struct Routing<'i> {
@@ -71,7 +71,7 @@ impl<'i> Routing<'i> {
         let hosts = route.map_or(&own[..], |route| &route.to);
         for to in &mut reached {
             let applies = |route: &Route| applies(route) && !self.is_for_other_service(route, to.place, hosts);
-            to.policy = route.map(|route| route.policy).unwrap_or_default().or(self.policy_of(to.place, &applies));
+            to.policy = route.map(|route| route.policy).unwrap_or_default().or(&self.policy_of(to.place, &applies));
             to.policy.profile = caller.map_or(to.policy.profile, |caller| caller.mesh);
         }
         reached
@@ -93,7 +93,7 @@ impl<'i> Routing<'i> {
         let share = |weight: u128| (weight * u128::from(ALWAYS) / all) as u64;
         weights
             .into_iter()
-            .map(|(place, weight)| Destination { place, share: share(weight), policy: Policy::default() })
+            .map(|(place, weight)| Destination { place, share: share(weight), policy: CallSettings::default() })
             .collect()
     }
 
@@ -112,7 +112,7 @@ impl<'i> Routing<'i> {
         aliases.contains(&service(&rule.host)) && !is_meant
     }
 
-    fn policy_of(&self, place: usize, applies: &dyn Fn(&Route) -> bool) -> Policy {
+    fn policy_of(&self, place: usize, applies: &dyn Fn(&Route) -> bool) -> CallSettings {
         // That of a subset comes before that of its service, and replaces it.
         let route = self.policies.get(&place).into_iter().flatten().find(|route| applies(route));
         route.map(|route| route.policy).unwrap_or_default()
@@ -139,7 +139,7 @@ impl<'i> Routing<'i> {
                 let applies = |route: &Route| {
                     route.applies_in(entry.policy.profile) && !self.is_for_other_service(route, to.place, &entry.to)
                 };
-                entered.push(Destination { policy: entry.policy.or(self.policy_of(to.place, &applies)), ..to });
+                entered.push(Destination { policy: entry.policy.or(&self.policy_of(to.place, &applies)), ..to });
             }
         }
         entered
@@ -152,7 +152,7 @@ impl<'i> Routing<'i> {
             let own: Vec<Destination> = entered.iter().copied().filter(|to| to.place == *place).collect();
             // That clients ask a service without a route is a guess, and no reason to call it in another way.
             let like_others = |to: Destination| match entered.first() {
-                Some(first) if to.policy == Policy::default() => Destination { policy: first.policy, ..to },
+                Some(first) if to.policy == CallSettings::default() => Destination { policy: first.policy, ..to },
                 _ => to,
             };
             routes.extend(if own.is_empty() { Vec::from_iter(self.called(*place).map(like_others)) } else { own });
@@ -186,7 +186,7 @@ pub(super) fn report_loose_ends(inventory: &mut Inventory) {
         let found = directory.find(host, "");
         !found.is_empty() && found.iter().all(|place| inventory.components[*place].is_absent())
     };
-    let stated = inventory.entries.iter().filter(|entry| entry.policy != Policy::default());
+    let stated = inventory.entries.iter().filter(|entry| entry.policy != CallSettings::default());
     let hosts =
         stated.flat_map(|entry| &entry.to).map(|(host, _)| host).filter(is_absent).map(|host| first_label(host));
     let title = "Routes lead clients to these, which are left out. So the timeouts and retries of those routes are too";

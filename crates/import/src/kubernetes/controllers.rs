@@ -3,7 +3,7 @@
 use super::{Manifests, pods};
 use crate::declared::{Backend, Component, Entry, Fact, Follows, patterns, repository};
 use crate::document::Node;
-use crate::policy::{NO_TIMEOUT, Policy};
+use crate::policy::{CallSettings, NO_TIMEOUT};
 use crate::words::has;
 use faultlab_core::engine::ordered::OrderedSet;
 
@@ -77,7 +77,7 @@ pub(super) fn pass_through(
     }
     controller.is_proxy = !controller.backends.is_empty();
     if controller.is_proxy {
-        let policy = Policy { timeout: Some(NO_TIMEOUT), ..Policy::default() };
+        let policy = CallSettings { timeout: Some(NO_TIMEOUT), ..CallSettings::default() };
         entries.extend((!entries.iter().any(leads_here)).then(|| Entry::to(controller.name.clone(), policy)));
     } else {
         controller.facts.push(Fact::absent("a controller whose Ingresses or routes lead to none of these services"));

@@ -4,7 +4,7 @@ use super::{Manifests, Object, annotation};
 use crate::configured::Address;
 use crate::declared::{self, Backend, Component};
 use crate::document::Node;
-use crate::policy::Policy;
+use crate::policy::CallSettings;
 
 /// Gives a pod with Dapr's sidecar the stores that are scoped to it, or whose names are among its settings.
 pub(super) fn add_stores(manifests: &Manifests, pod: &Node, program: &mut Component) {
@@ -29,5 +29,5 @@ fn store(object: &Object) -> Option<Backend> {
         setting.dismiss();
         Some(host)
     });
-    Some(Address::of(hosts.next().unwrap_or_default()).store(product, Policy::default()))
+    Some(Address::of(hosts.next().unwrap_or_default()).store(product, CallSettings::default()))
 }

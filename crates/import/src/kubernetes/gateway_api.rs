@@ -1,18 +1,20 @@
 //! The routes of the Gateway API. The parent of one is a gateway, or in a mesh the Service whose calls it directs.
 
-use super::injection::{ISTIO, LINKERD};
+use super::injection::ISTIO;
 use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, linkerd};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::Node;
-use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
+use crate::numbers::clamped;
+use crate::policy::Failure::{Refused, Reset, Timeout};
+use crate::policy::{Backoff, Brief, CallProfile, CallSettings, NO_TIMEOUT, any_of, failures_of_status};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::rc::Rc;
 
 /// If routes of several kinds have one Service as their parent, the first kind counts.
 const KINDS: [&str; 4] = ["GRPCRoute", "HTTPRoute", "TLSRoute", "TCPRoute"];
 
-pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, inventory: &mut Inventory) {
+pub(super) fn declare(manifests: &Manifests, mesh: Option<CallProfile>, inventory: &mut Inventory) {
     // The rules of all routes of a parent count together, and the most specific one wins wherever it stands.
     let mut of_gateways = Vec::new();
     let mut of_services: OrderedMap<String, (&str, Vec<Rule>)> = OrderedMap::new();
@@ -38,20 +40,20 @@ pub(super) fn declare(manifests: &Manifests, mesh: Option<&'static str>, invento
                     let (kind, known) = of_services.entry(object.host(name)).or_insert((&object.kind, Vec::new()));
                     if *kind != object.kind {
                         object.node.ignore("a route of another kind has the same Service, and comes first");
-                    } else if mesh == Some(LINKERD) {
+                    } else if mesh == Some(CallProfile::Linkerd) {
                         known.extend(rules(object, Some(name), &|rule| linkerd::policy(service, Some((object, rule)))));
                     } else {
-                        known.extend(rules(object, Some(name), &|rule| policy(rule, mesh == Some(ISTIO))));
+                        known.extend(rules(object, Some(name), &|rule| policy(rule, mesh == Some(CallProfile::Istio))));
                     }
                 }
                 "Gateway" if has_gateway => {}
                 "Gateway" => {
                     has_gateway = true;
                     let gateway = manifests.get("Gateway", namespace, name);
-                    let class = gateway.map_or(mesh, |it| it.node.text_at("spec.gatewayClassName"));
-                    let is_istio = class == Some(ISTIO);
-                    let profile = is_istio.then_some(ISTIO);
-                    for mut rule in rules(object, None, &|rule| Policy { profile, ..policy(rule, is_istio) }) {
+                    let class = gateway.map(|it| it.node.text_at("spec.gatewayClassName"));
+                    let is_istio = class.map_or(mesh == Some(CallProfile::Istio), |class| class == Some(ISTIO));
+                    let profile = is_istio.then_some(CallProfile::Istio);
+                    for mut rule in rules(object, None, &|rule| CallSettings { profile, ..policy(rule, is_istio) }) {
                         let new = requests(object, rule.node).into_iter().filter(|it| taken.insert(it.clone()));
                         if new.count() == 0 && rule.reach != Reach::Few {
                             rule.pass_over(
@@ -115,7 +117,7 @@ fn reference<'o>(object: &'o Object, reference: &'o Node) -> Option<(&'o str, &'
 }
 
 /// The rules that lead somewhere. In a mesh, one without a backend leads to its parent.
-fn rules<'o>(object: &'o Object, parent: Option<&str>, policy: &dyn Fn(&Node) -> Policy) -> Vec<Rule<'o>> {
+fn rules<'o>(object: &'o Object, parent: Option<&str>, policy: &dyn Fn(&Node) -> CallSettings) -> Vec<Rule<'o>> {
     let backend = |backend: &Rc<Node>| {
         let (name, namespace) = reference(object, backend)?;
         Some((format!("{name}.{namespace}.svc"), backend.number_at("weight").unwrap_or(1)))
@@ -135,26 +137,26 @@ fn rules<'o>(object: &'o Object, parent: Option<&str>, policy: &dyn Fn(&Node) ->
     rules
 }
 
-fn policy(rule: &Node, is_istio: bool) -> Policy {
+fn policy(rule: &Node, is_istio: bool) -> CallSettings {
     let timeout = |path| rule.length_at(path).map(|time| if time.is_zero() { NO_TIMEOUT } else { time });
-    let timeouts = Policy {
+    let timeouts = CallSettings {
         total_timeout: timeout("timeouts.request"),
         timeout: timeout("timeouts.backendRequest"),
-        ..Policy::default()
+        ..CallSettings::default()
     };
     let Some(retry) = rule.at("retry") else { return timeouts };
     // Answers are retried only if their code is listed. Of the failures of a connection, Istio retries only that to open it.
-    let mut failures = if is_istio { vec!["refused"] } else { vec!["refused", "reset", "timeout"] };
+    let mut failures = if is_istio { vec![Refused] } else { vec![Refused, Reset, Timeout] };
     let codes = retry.items_at("codes").iter().filter_map(|code| code.number());
-    failures.extend(codes.flat_map(|code| Failures::of_status(&code.to_string())));
+    failures.extend(codes.flat_map(|code| failures_of_status(&code.to_string())));
     let attempts = retry.number_at("attempts");
     if attempts.is_none() {
         retry.ignore("without `attempts` each product has its own number, and here it is 2");
     }
-    Policy {
-        retries: attempts.or(Some(2)),
-        retry_on: Failures::named(&failures),
-        backoff: retry.length_at("backoff").map(|first| Backoff { first, ..Backoff::default() }),
+    CallSettings {
+        retries: Some(attempts.map_or(2, clamped)),
+        retry_on: any_of(&failures),
+        backoff: retry.length_at("backoff").map(|first| Brief(Backoff { first, ..Backoff::default() })),
         ..timeouts
     }
 }

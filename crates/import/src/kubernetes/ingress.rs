@@ -5,7 +5,9 @@ use super::pods::{self, seconds};
 use super::{Manifests, Object, annotation, controllers, workloads};
 use crate::declared::{Entry, Follows, Inventory};
 use crate::document::Node;
-use crate::policy::{Failures, Policy};
+use crate::numbers::clamped;
+use crate::policy::Failure::Refused;
+use crate::policy::{Balancing, CallProfile, CallSettings, any_of, failures_of_nginx};
 use faultlab_core::engine::ordered::OrderedMap;
 use std::rc::Rc;
 
@@ -83,7 +85,7 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
         let backends = object.node.at("spec.to").into_iter().chain(others);
         let to =
             backends.filter_map(|it| Some((object.host(it.text_at("name")?), it.number_at("weight").unwrap_or(100))));
-        inventory.entries.push(Entry { to: to.collect(), policy: Policy::default() });
+        inventory.entries.push(Entry { to: to.collect(), policy: CallSettings::default() });
     }
     let types = ["ClusterIP", "NodePort", "LoadBalancer", "ExternalName"];
     let type_of = |service: &'m Object| service.node.at("spec.type")?.one_of(&types);
@@ -91,7 +93,7 @@ pub(super) fn declare<'m>(manifests: &'m Manifests, inventory: &mut Inventory) {
         let host = object.host(&object.name);
         let is_known = inventory.components.iter().any(|it| it.follows.is_some() && it.aliases.contains(&host));
         if !is_known && inventory.entries.iter().flat_map(|entry| &entry.to).all(|(known, _)| *known != host) {
-            inventory.entries.push(Entry::to(host, Policy::default()));
+            inventory.entries.push(Entry::to(host, CallSettings::default()));
         }
     }
 }
@@ -125,10 +127,10 @@ pub(super) fn maps_of_controllers(manifests: &Manifests) -> Vec<&Object> {
 }
 
 /// How Istio or ingress-nginx calls the backends of an Ingress that is meant for it. `defaults` are those in nginx's ConfigMap.
-fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool) -> Option<Policy> {
+fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool) -> Option<CallSettings> {
     let annotations = ingress.node.at("metadata.annotations").map_or(&[][..], Node::entries);
     if class == ISTIO {
-        return Some(Policy { profile: Some(ISTIO), ..Policy::default() });
+        return Some(CallSettings { profile: Some(CallProfile::Istio), ..CallSettings::default() });
     }
     let has_annotations = annotations.iter().any(|(key, _)| key.starts_with("nginx.ingress."));
     let is_of_f5 = is_of_f5 || !has_annotations && annotations.iter().any(|(key, _)| key.starts_with("nginx.org/"));
@@ -149,10 +151,10 @@ fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool
         }
         Some(setting)
     };
-    let conditions = setting("proxy-next-upstream").and_then(|it| it.parsed(Failures::of_nginx));
+    let conditions = setting("proxy-next-upstream").and_then(|it| it.parsed(failures_of_nginx));
     // A request of gRPC is a POST, which nginx does not repeat once it is sent.
-    let usual = if is_grpc { Some(vec!["refused"]) } else { Failures::of_nginx("error timeout") };
-    let retry_on = Failures::named(&conditions.or(usual)?);
+    let usual = if is_grpc { Some(vec![Refused]) } else { failures_of_nginx("error timeout") };
+    let retry_on = any_of(&conditions.or(usual)?);
     let written = setting("proxy-next-upstream-tries");
     let tries = written.and_then(|tries| tries.number());
     if tries == Some(0) {
@@ -165,12 +167,12 @@ fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool
         );
         balancer = None;
     }
-    Some(Policy {
+    Some(CallSettings {
         timeout: Some(seconds(setting("proxy-read-timeout").and_then(|timeout| timeout.number()).unwrap_or(60))),
-        retries: Some(retry_on.map_or(0, |_| tries.filter(|tries| *tries > 0).unwrap_or(3) - 1)),
+        retries: Some(retry_on.map_or(0, |_| tries.filter(|tries| *tries > 0).map_or(3, clamped) - 1)),
         retry_on,
-        balancer: (balancer == Some("ewma")).then_some("peak-ewma"),
-        ..Policy::default()
+        balancer: (balancer == Some("ewma")).then_some(Balancing::PeakEwma),
+        ..CallSettings::default()
     })
 }
 

@@ -1,33 +1,35 @@
 //! In which mesh a pod is: by its sidecar, its own labels and annotations, or those of its namespace.
 
 use super::{Manifests, Object, annotation, workloads};
+use crate::concise;
 use crate::document::Node;
+use crate::policy::CallProfile;
 
 pub(super) const ISTIO: &str = "istio";
-pub(super) const LINKERD: &str = "linkerd";
+const MESHES: [CallProfile; 2] = [CallProfile::Istio, CallProfile::Linkerd];
 
 /// The mesh that has added a container. Its profile stands for all settings of that.
-pub(super) fn sidecar(container: &Node) -> Option<&'static str> {
+pub(super) fn sidecar(container: &Node) -> Option<CallProfile> {
     let mesh = container.text_at("name")?.strip_suffix("-proxy")?;
-    [ISTIO, LINKERD].into_iter().find(|known| *known == mesh).inspect(|_| container.dismiss())
+    MESHES.into_iter().find(|known| concise::name(known) == mesh).inspect(|_| container.dismiss())
 }
 
 pub(super) struct Meshes<'m> {
     manifests: &'m Manifests,
     /// The mesh whose rules are among the files.
-    ruling: Option<&'static str>,
+    ruling: Option<CallProfile>,
     /// The first mesh that a file puts a pod into.
-    stated: Option<&'static str>,
+    stated: Option<CallProfile>,
 }
 
 impl<'m> Meshes<'m> {
     pub(super) fn of(manifests: &'m Manifests) -> Self {
         let ruling = manifests.objects.iter().find_map(|object| match &*object.kind {
-            "VirtualService" | "DestinationRule" => Some(ISTIO),
-            "ServiceProfile" => Some(LINKERD),
+            "VirtualService" | "DestinationRule" => Some(CallProfile::Istio),
+            "ServiceProfile" => Some(CallProfile::Linkerd),
             "Service" | "HTTPRoute" | "GRPCRoute" => {
                 let mut annotations = object.node.at("metadata.annotations")?.entries().iter();
-                annotations.any(|(key, _)| key.contains(".linkerd.io/")).then_some(LINKERD)
+                annotations.any(|(key, _)| key.contains(".linkerd.io/")).then_some(CallProfile::Linkerd)
             }
             _ => None,
         });
@@ -36,28 +38,28 @@ impl<'m> Meshes<'m> {
         Self { stated, ..meshes }
     }
 
-    pub(super) fn any(&self) -> Option<&'static str> {
+    pub(super) fn any(&self) -> Option<CallProfile> {
         self.stated.or(self.ruling)
     }
 
     /// The mesh that the files put a pod into.
-    pub(super) fn stated(&self, pod: &Node, namespace: &str) -> Option<&'static str> {
+    pub(super) fn stated(&self, pod: &Node, namespace: &str) -> Option<CallProfile> {
         let mut containers = pod.items_at("spec.containers").iter().chain(pod.items_at("spec.initContainers"));
-        let asked = || [ISTIO, LINKERD].into_iter().find(|mesh| self.joins(mesh, pod, namespace) == Some(true));
+        let asked = || MESHES.into_iter().find(|mesh| self.joins(*mesh, pod, namespace) == Some(true));
         containers.find_map(|container| sidecar(container)).or_else(asked)
     }
 
     /// A namespace often joins a mesh by a command. So where the files have rules and say nothing else, pods are taken to follow them.
-    pub(super) fn assumed(&self, pod: &Node, namespace: &str) -> Option<&'static str> {
+    pub(super) fn assumed(&self, pod: &Node, namespace: &str) -> Option<CallProfile> {
         let is_left_out = self.stated.is_some() && self.manifests.get("Namespace", "", namespace).is_some();
         let is_left_out = is_left_out || crate::declared::patterns().platform_namespace.matches(namespace);
-        self.ruling.filter(|mesh| !is_left_out && self.joins(mesh, pod, namespace).is_none())
+        self.ruling.filter(|mesh| !is_left_out && self.joins(*mesh, pod, namespace).is_none())
     }
 
     /// Whether a pod gets the proxy of a mesh; none if no file says.
-    fn joins(&self, mesh: &str, pod: &Node, namespace: &str) -> Option<bool> {
+    fn joins(&self, mesh: CallProfile, pod: &Node, namespace: &str) -> Option<bool> {
         let namespace = self.manifests.get("Namespace", "", namespace).map(|object| &*object.node);
-        if mesh == LINKERD {
+        if mesh == CallProfile::Linkerd {
             let word = [Some(pod), namespace].into_iter().find_map(|it| annotation(it?, "linkerd.io/inject"))?;
             return Some(word.one_of(&["enabled", "ingress", "disabled"])? != "disabled");
         }

@@ -2,13 +2,15 @@
 //!
 //! All of them belong to the Service that a caller names. Those of the backends to which its calls are routed do not count.
 
-use super::injection::LINKERD;
 use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, annotation, pods, services};
 use crate::declared::{Entry, Inventory, Route, is_path_of_probes};
 use crate::document::{Node, SHADOWED};
 use crate::numbers::{clamped, duration, percent};
-use crate::policy::{Budget, Ejection, Failures, Policy, backoff_of_envoy};
+use crate::policy::Failure::{Error, Overloaded, Refused, Reset, Timeout};
+use crate::policy::{
+    Brief, Budget, CallProfile, CallSettings, Ejection, Failure, any_of, backoff_of_envoy, failures_of_status,
+};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use faultlab_core::engine::{Rate, Span};
 use std::rc::Rc;
@@ -16,7 +18,7 @@ use std::rc::Rc;
 pub(super) const REPLACED: &str = "Linkerd follows the ServiceProfile in its place";
 
 /// Only the budget and the timeout end the retries of a ServiceProfile. A scenario needs a number.
-const RETRIES: u64 = 10;
+const RETRIES: u32 = 10;
 
 /// Only their limit ends the retries of annotations. A scenario cannot take the budget out of the profile `linkerd`.
 const NO_BUDGET: u64 = 1_000_000;
@@ -90,7 +92,7 @@ pub(super) fn profiles(manifests: &Manifests, inventory: &mut Inventory) {
         rules
             .extract_if(.., |rule| is_of_probes(rule))
             .for_each(|rule| rule.node.ignore("its path seems to be for probes or metrics, so calls do not take it"));
-        rules.order_by_key(|rule| rule.entry.policy == Policy::default());
+        rules.order_by_key(|rule| rule.entry.policy == CallSettings::default());
         let backend = |backend: &Rc<Node>| {
             let authority = backend.text_at("authority")?.split(':').next()?;
             Some((object.host(authority), pods::thousandths(backend.at("weight")?)?))
@@ -102,16 +104,19 @@ pub(super) fn profiles(manifests: &Manifests, inventory: &mut Inventory) {
 }
 
 /// Without other destinations, calls go to the Service itself.
-fn route(object: &Object, mut to: Vec<(String, u64)>, policy: Policy) -> Route {
+fn route(object: &Object, mut to: Vec<(String, u64)>, policy: CallSettings) -> Route {
     let host = object.host(&object.name);
     if to.is_empty() {
         to.push((host.clone(), 1));
     }
-    Route { mesh: Some(LINKERD), source: Rc::clone(&object.node), host, to, policy }
+    Route { mesh: Some(CallProfile::Linkerd), source: Rc::clone(&object.node), host, to, policy }
 }
 
-fn of_profile(route: &Node, budget: Option<&Node>) -> Policy {
-    let timeout = Policy { total_timeout: route.length_at("timeout").filter(|it| !it.is_zero()), ..Policy::default() };
+fn of_profile(route: &Node, budget: Option<&Node>) -> CallSettings {
+    let timeout = CallSettings {
+        total_timeout: route.length_at("timeout").filter(|it| !it.is_zero()),
+        ..CallSettings::default()
+    };
     if route.flag_at("isRetryable") != Some(true) {
         return timeout;
     }
@@ -123,13 +128,13 @@ fn of_profile(route: &Node, budget: Option<&Node>) -> Policy {
         let percent = (ratio.unwrap_or(0.2) * 100.0).round() as u64;
         retry_budget(percent, budget.number_at("minRetriesPerSecond").unwrap_or(10))
     });
-    Policy { retries: Some(RETRIES), budget, ..timeout }
+    CallSettings { retries: Some(RETRIES), budget: budget.map(Brief), ..timeout }
 }
 
 /// Adds the policies of the Services that have no route yet.
 pub(super) fn services(manifests: &Manifests, inventory: &mut Inventory) {
     let profiled: OrderedSet<String> = in_force(manifests).map(|profile| profile.host(&profile.name)).collect();
-    let routes = inventory.routes.iter().filter(|route| route.mesh == Some(LINKERD));
+    let routes = inventory.routes.iter().filter(|route| route.mesh == Some(CallProfile::Linkerd));
     let routed: OrderedSet<String> = routes.map(|route| route.host.clone()).collect();
     for object in manifests.all("Service") {
         let host = object.host(&object.name);
@@ -137,7 +142,7 @@ pub(super) fn services(manifests: &Manifests, inventory: &mut Inventory) {
             ignore_annotations(&object.node, REPLACED);
         } else if !routed.contains(&host) {
             let policy = policy(Some(object), None);
-            inventory.routes.extend((policy != Policy::default()).then(|| route(object, Vec::new(), policy)));
+            inventory.routes.extend((policy != CallSettings::default()).then(|| route(object, Vec::new(), policy)));
         }
     }
 }
@@ -149,12 +154,12 @@ fn ignore_annotations(owner: &Node, reason: &'static str) {
 
 /// How a Service is called, perhaps by a rule of a route. Any timeout of a route replaces all those of the Service, and so
 /// does any of its settings for retries.
-pub(super) fn policy(service: Option<&Object>, rule: Option<(&Object, &Node)>) -> Policy {
+pub(super) fn policy(service: Option<&Object>, rule: Option<(&Object, &Node)>) -> CallSettings {
     let route = rule.map(|(route, _)| &*route.node);
     let owners = || route.into_iter().chain(service.map(|service| &*service.node));
     if let Some(reason) = service.and_then(passed_by) {
         owners().for_each(|owner| ignore_annotations(owner, reason));
-        return Policy::default();
+        return CallSettings::default();
     }
     let first_with = |group: &str, keys: &[&str]| {
         owners().find(|owner| keys.iter().any(|key| annotation(owner, &format!("{group}.linkerd.io/{key}")).is_some()))
@@ -171,40 +176,44 @@ pub(super) fn policy(service: Option<&Object>, rule: Option<(&Object, &Node)>) -
     let unused = owners().filter(|_| protocol == "http").filter_map(|it| annotation(it, "retry.linkerd.io/grpc"));
     unused.for_each(|conditions| conditions.ignore("it acts only if a GRPCRoute has the Service as its parent"));
     let retries = first_with("retry", &[protocol, "limit", "timeout"]).and_then(|owner| retries(owner, protocol));
-    Policy { total_timeout, eject: service.and_then(|service| accrual(&service.node)), ..retries.unwrap_or_default() }
+    CallSettings {
+        total_timeout,
+        eject: service.and_then(|service| accrual(&service.node)).map(Brief),
+        ..retries.unwrap_or_default()
+    }
 }
 
-fn retries(owner: &Node, protocol: &str) -> Option<Policy> {
+fn retries(owner: &Node, protocol: &str) -> Option<CallSettings> {
     let conditions = annotation(owner, &format!("retry.linkerd.io/{protocol}"));
     let kinds = |text: &str| (!text.contains(' ')).then(|| text.to_lowercase().split(',').flat_map(retried).collect());
-    let mut failures: Vec<&str> = conditions.map_or(Some(Vec::new()), |conditions| conditions.parsed(kinds))?;
+    let mut failures = conditions.map_or(Some(Vec::new()), |conditions| conditions.parsed(kinds))?;
     let timeout = length(owner, "retry.linkerd.io/timeout");
     if timeout.is_some() {
-        failures.push("timeout");
+        failures.push(Timeout);
         annotation(owner, "retry.linkerd.io/timeout")?
             .ignore("it limits the last attempt too here, and not in Linkerd");
     }
-    Some(Policy {
+    Some(CallSettings {
         timeout,
-        retry_on: Some(Failures::named(&failures)?),
+        retry_on: Some(any_of(&failures)?),
         // Linkerd takes 0 for a limit that is not set.
-        retries: annotation(owner, "retry.linkerd.io/limit").and_then(|limit| limit.number()).max(Some(1)),
+        retries: annotation(owner, "retry.linkerd.io/limit").and_then(|limit| limit.number()).map(clamped).max(Some(1)),
         backoff: Some(backoff_of_envoy(Span::from_millis(25))),
-        budget: Some(retry_budget(100, NO_BUDGET)),
-        ..Policy::default()
+        budget: Some(Brief(retry_budget(100, NO_BUDGET))),
+        ..CallSettings::default()
     })
 }
 
 /// The failures of a condition such as `5xx` or `502-504`. The proxy beside a program that is down answers 502, or `unavailable` in gRPC.
-fn retried(condition: &str) -> Vec<&'static str> {
+fn retried(condition: &str) -> Vec<Failure> {
     let (first, last) = match condition {
         "5xx" => ("500", "599"),
         "gateway-error" | "unavailable" => ("502", "504"),
         other => other.split_once('-').filter(|(first, _)| first.len() == 3).unwrap_or((other, other)),
     };
-    let codes = [("500", "error"), ("502", "refused"), ("502", "reset"), ("503", "overloaded")];
+    let codes = [("500", Error), ("502", Refused), ("502", Reset), ("503", Overloaded)];
     let within = codes.into_iter().filter(|(code, _)| (first..=last).contains(code)).map(|(_, kind)| kind);
-    within.chain(Failures::of_status(first).iter().copied()).collect()
+    within.chain(failures_of_status(first).iter().copied()).collect()
 }
 
 fn accrual(service: &Node) -> Option<Ejection> {

@@ -1,15 +1,17 @@
 //! Deployments and their like become components, under the names of the Services that select them.
 
-use super::injection::{ISTIO, Meshes};
+use super::injection::Meshes;
 use super::istio::{Subset, is_opaque};
 use super::services::{self, Services, has_all};
 use super::settings::Maps;
 use super::{KNATIVE, Manifests, Object, annotation, autoscalers, called, controllers, dapr, linkerd, placement, pods};
+use crate::concise;
 use crate::declared::{
     Component, Fact, Inventory, first_label, hosts, is_load_generator, is_product, is_tool_image, is_worker, patterns,
 };
 use crate::document::Node;
 use crate::numbers::{list, listing};
+use crate::policy::CallProfile;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -105,7 +107,7 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
             called::report_headless(&used, &called);
         }
         let is_opaque = |service: &&Object| match meshes.any() {
-            Some(ISTIO) => is_opaque(services::main_port(service)),
+            Some(CallProfile::Istio) => is_opaque(services::main_port(service)),
             Some(_) => linkerd::is_opaque(service),
             None => false,
         };
@@ -120,11 +122,12 @@ pub(super) fn declare(manifests: &Manifests, subsets: &[Subset], meshes: &Meshes
     services.finish(manifests, &called, &mut inventory.components);
     inventory.mesh = meshes.any();
     let about = &mut inventory.about;
-    about.extend(
-        assumed_mesh.map(|mesh| {
-            format!("Guessed from its rules: pods have the sidecar of {mesh}, unless a file says otherwise.")
-        }),
-    );
+    about.extend(assumed_mesh.map(|mesh| {
+        format!(
+            "Guessed from its rules: pods have the sidecar of {}, unless a file says otherwise.",
+            concise::name(mesh)
+        )
+    }));
     about.extend(without_failover(&inventory.components));
     about.extend(encrypted_calls(&inventory.components));
     about.extend(meshes.has_waypoint().then(|| WAYPOINT.to_owned()));

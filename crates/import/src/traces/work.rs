@@ -6,8 +6,8 @@ use super::quantile;
 use super::retries::{Habit, have_timeout};
 use super::tally::{Kind, Tally, Turn};
 use crate::graph::{ALWAYS, Call, Takes, Target, Way, Work};
-use crate::numbers::length;
-use crate::policy::{Backoff, Policy};
+use crate::numbers::{clamped, length};
+use crate::policy::{Backoff, Brief, CallSettings};
 
 /// Of fewer requests, the share that failed says nothing: often a trace was exported because it failed.
 pub(super) const ENOUGH_TO_FAIL: u64 = 20;
@@ -130,16 +130,16 @@ fn branch(tally: &Tally) -> Vec<Turn> {
 }
 
 /// The retries and the timeout that were seen.
-pub(super) fn policy(habit: &Habit) -> Policy {
-    let mut policy = Policy::default();
+pub(super) fn policy(habit: &Habit) -> CallSettings {
+    let mut policy = CallSettings::default();
     if habit.retries() {
-        policy.retries = Some(habit.needed_retries());
+        policy.retries = Some(clamped(habit.needed_retries()));
         let wait = quantile(&habit.waits, 50);
         // A scenario doubles its wait with each retry, unless that has a bound.
         let grows = quantile(&habit.later_waits, 50) > wait + wait / 2;
         let most = if grows || habit.later_waits.is_empty() { Backoff::default().most } else { length(wait) };
         policy.backoff =
-            (wait >= SHORTEST_BACKOFF).then(|| Backoff { first: length(wait), most, ..Backoff::default() });
+            (wait >= SHORTEST_BACKOFF).then(|| Brief(Backoff { first: length(wait), most, ..Backoff::default() }));
     }
     if have_timeout(&habit.timeouts, &habit.successes) {
         policy.timeout = Some(length(quantile(&habit.timeouts, 50)));

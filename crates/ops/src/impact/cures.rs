@@ -7,7 +7,7 @@ use super::{headroom, timeouts};
 use crate::changes::{get, merged};
 use crate::what_if::{Subject, key_of};
 use faultlab_architecture::brief::Brief;
-use faultlab_architecture::calls::{Backoff, Budget, Call, CallSettings, Ejection, Failure, Pool};
+use faultlab_architecture::calls::{Backoff, Budget, Call, CallSettings, Ejection, Failures, Pool};
 use faultlab_architecture::operations::Scale;
 use faultlab_architecture::{CallProfile, Database, Route, Shutdown, service_in};
 use faultlab_core::engine::{Rate, Share, Span};
@@ -81,7 +81,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
         Fault::Peak => Vec::new(),
         Fault::Rollout => vec![pre_stop(experiment, &target.name), elsewhere],
         _ => {
-            let mut cures = vec![with_calls("a timeout", timeout.clone())];
+            let mut cures = vec![with_calls("a timeout", timeout)];
             if loss.retries > 0 {
                 let changes = vec!["config.calls.budget = \"10%\"".to_owned()];
                 cures.push(Cure { name: "a retry budget", changes, ..Cure::default() });
@@ -184,10 +184,9 @@ fn closing_pools(subject: &Subject, target: &Target) -> Vec<String> {
 
 /// What calls with the `present` settings need to make a second attempt at another instance.
 fn retry_elsewhere(present: &CallSettings, attempt: Span) -> CallSettings {
-    use Failure::{Error, Overloaded, Refused, Reset, Timeout};
     // Most products retry only a refused connection.
     let is_selective = present.profile.is_some() || present.retry_on.is_some();
-    let retry_on = is_selective.then(|| vec![Refused, Reset, Timeout, Overloaded, Error]);
+    let retry_on = is_selective.then_some(Failures::ALL);
     let retry = CallSettings { timeout: Some(attempt), retries: Some(1), retry_on, ..CallSettings::default() };
     if present.profile == Some(CallProfile::Linkerd) {
         // It balances a retry like any request, and has no bound on the instances that it leaves out. Only the timeout of the
@@ -367,7 +366,7 @@ fn of_calls(file: &Subject, target: &Target, settings: &CallSettings) -> Vec<Str
 /// The same for the calls that services and their endpoints make. Each line names its call, so that several cures can be pasted.
 fn in_services(file: &Subject, service: &str, settings: &Call) -> Vec<String> {
     let settings = Value::try_from(settings).expect("a call is a table");
-    file.keyed_calls(service).into_iter().map(|(key, _)| line((key, settings.clone()))).collect()
+    file.keyed_calls(service).into_iter().map(|(key, _)| line((key, *settings))).collect()
 }
 
 /// The calls to a target, each with the name of its caller; none if it is a zone or a machine.

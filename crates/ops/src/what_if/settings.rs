@@ -84,7 +84,7 @@ impl Subject {
     /// The settings of all calls, those of the clients first. Each has only what it says itself.
     pub(crate) fn all_call_settings(&self) -> impl Iterator<Item = CallSettings> {
         let of_services = self.config.routes().flat_map(Route::calls).map(Call::settings);
-        [self.load.call.clone(), self.config.calls.clone()].into_iter().chain(of_services)
+        [self.load.call, self.config.calls].into_iter().chain(of_services)
     }
 
     /// The points of the load's curve in their order; none if the load is steady.

@@ -5,7 +5,8 @@ use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::{Backend, Component};
 use crate::document::Node;
 use crate::numbers::duration;
-use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, Pool};
+use crate::policy::Failure::{Refused, Reset, Timeout};
+use crate::policy::{Backoff, Balancing, Brief, CallProfile, CallSettings, NO_TIMEOUT, Pool, any_of};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
 
@@ -43,7 +44,7 @@ impl Clients<'_> {
             let name = upstream.text_at("~Name");
             let Some(http) = upstream.at("~Http") else { return self.rpc(name, upstream.at("~Grpc")?) };
             let timeout = timeout(http).unwrap_or(HTTP_TIMEOUT).min(self.deadline);
-            let policy = Policy { timeout: Some(timeout), ..Policy::default() };
+            let policy = CallSettings { timeout: Some(timeout), ..CallSettings::default() };
             Some(Backend { policy, ..server(&self.address(http.at("~Target")?)?, name) })
         };
         root.items_at("~Upstreams").iter().filter_map(|upstream| backend(upstream)).collect()
@@ -106,16 +107,16 @@ impl Clients<'_> {
                 Backend { host: key.clone(), name: key, ..Backend::default() }
             }
         };
-        let mut policy = Policy {
-            profile: Some("go-zero"),
+        let mut policy = CallSettings {
+            profile: Some(CallProfile::GoZero),
             timeout: if is_on(node, "Timeout") { timeout(node) } else { Some(NO_TIMEOUT) },
             balancer: node.at("~BalancerName").and_then(|name| name.parsed(balancer)),
-            ..Policy::default()
+            ..CallSettings::default()
         };
         if !is_on(node, "Breaker") {
-            policy.profile = Some("grpc-go");
+            policy.profile = Some(CallProfile::GrpcGo);
             policy.timeout.get_or_insert(RPC_TIMEOUT);
-            policy.balancer.get_or_insert("p2c-ewma");
+            policy.balancer.get_or_insert(Balancing::P2cEwma);
         }
         shorten(&mut policy, self.deadline);
         Some(Backend { policy, ..backend })
@@ -129,7 +130,7 @@ impl Clients<'_> {
             brokers.ignore("the service answers requests, so the messages that it also reads are left out");
             return None;
         }
-        Some(Address::of(&self.addresses(brokers)?).store("kafka", Policy::default()))
+        Some(Address::of(&self.addresses(brokers)?).store("kafka", CallSettings::default()))
     }
 
     /// A section with the name of a store, for a client that is not go-zero's.
@@ -143,14 +144,14 @@ impl Clients<'_> {
         let keys = ["~Host", "~Hosts", "~Addr", "~Address", "~Addresses", "~Endpoint", "~Url", "~Urls", "~Uri"];
         let server = keys.into_iter().find_map(|key| node.at(key)).or(node.items().first().map(|_| node))?;
         let address = self.addresses(server).or_else(|| self.address(server))?;
-        Some(Address::of(&address).store(product, Policy::default()))
+        Some(Address::of(&address).store(product, CallSettings::default()))
     }
 
     /// A store or a service of the project that a single setting names, such as `MqUrl: amqp://broker`.
     fn url(&self, key: &str, node: &Node) -> Option<Backend> {
         let (scheme, _) = node.peek()?.split_once("://")?;
         if let Some(product) = crate::declared::store(scheme) {
-            return Some(Address::of(&self.address(node)?).store(product, Policy::default()));
+            return Some(Address::of(&self.address(node)?).store(product, CallSettings::default()));
         }
         let url = node.peek().filter(|url| !crate::declared::hosts(key, url).is_empty() && !key.contains("notify"))?;
         let is_inner = Address::of(url).is_named() && !Address::of(url).host.contains('.');
@@ -171,9 +172,9 @@ impl Clients<'_> {
             node.ignore("of the timeouts and pool sizes among its options, only `readTimeout` is read");
         }
         let timeout = timeout.filter(|time| !time.is_zero()).unwrap_or(NO_TIMEOUT);
-        let policy = Policy { timeout: Some(timeout.min(self.deadline)), ..Policy::default() };
+        let policy = CallSettings { timeout: Some(timeout.min(self.deadline)), ..CallSettings::default() };
         let pool = Pool { size: 64, wait: self.deadline, lifetime: Some(Span::from_secs(60)), ..Pool::default() };
-        let pooled = Policy { pool: Some(pool), ..policy };
+        let pooled = CallSettings { pool: Some(Brief(pool)), ..policy };
         let address = Address::of(&source);
         Some(match source.split(' ').find_map(|word| word.strip_prefix("host=")) {
             Some(host) => Address::of(host).store("postgres", pooled),
@@ -201,26 +202,26 @@ impl Clients<'_> {
                 "its first node stands for all here: an instance each, unless a container says how many there are",
             );
         }
-        let policy = Policy {
+        let policy = CallSettings {
             timeout: Some(Span::from_secs(3).min(self.deadline)),
             retries: Some(3),
             total_timeout: Some(self.deadline),
-            retry_on: Failures::named(&["refused", "reset", "timeout"]),
+            retry_on: any_of(&[Refused, Reset, Timeout]),
             // go-redis waits at least 8 ms, and at most 24, 40 and 72 ms.
-            backoff: Some(Backoff { first: Span::from_millis(24), jitter: true, ..Backoff::default() }),
-            balancer: (shards > 1).then_some("ring-hash"),
-            ..Policy::default()
+            backoff: Some(Brief(Backoff { first: Span::from_millis(24), jitter: true, ..Backoff::default() })),
+            balancer: (shards > 1).then_some(Balancing::RingHash),
+            ..CallSettings::default()
         };
         Some(Backend { instances: (shards > 1).then_some(shards), ..Address::of(&address).store("redis", policy) })
     }
 }
 
-fn balancer(name: &str) -> Option<&'static str> {
+fn balancer(name: &str) -> Option<Balancing> {
     match name {
-        "p2c_ewma" | "" => Some("p2c-ewma"),
-        "consistent_hash" => Some("ring-hash"),
-        "round_robin" => Some("round-robin"),
-        "pick_first" => Some("first"),
+        "p2c_ewma" | "" => Some(Balancing::P2cEwma),
+        "consistent_hash" => Some(Balancing::RingHash),
+        "round_robin" => Some(Balancing::RoundRobin),
+        "pick_first" => Some(Balancing::First),
         _ => None,
     }
 }

@@ -10,8 +10,8 @@ use crate::Refusal;
 use crate::declared::{Build, Component, Entry, Fact, Inventory};
 use crate::document::{Harmless, Ledger, Node};
 use crate::names::file_name;
-use crate::operation::Operation;
-use crate::policy::{NO_TIMEOUT, Policy};
+use crate::operation::{Operation, ServiceProfile};
+use crate::policy::{Balancing, CallProfile, CallSettings, NO_TIMEOUT, with_timeouts_as_answers};
 use clients::Clients;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -120,7 +120,7 @@ pub(super) fn limit_callers(deadlines: &OrderedMap<usize, Deadline>, inventory: 
     let have_several: Vec<bool> = inventory.components.iter().map(has_several).collect();
     for (backend, reached) in inventory.backends_mut() {
         if backend.is_pinned && reached.iter().any(|place| have_several[*place]) {
-            backend.policy.balancer = Some("per-connection");
+            backend.policy.balancer = Some(Balancing::PerConnection);
         }
         for deadline in reached.iter().filter_map(|place| deadlines.get(place)) {
             shorten(&mut backend.policy, deadline.after);
@@ -134,7 +134,7 @@ pub(super) fn limit_callers(deadlines: &OrderedMap<usize, Deadline>, inventory: 
         asked.iter().all(|(_, deadline)| !deadline.has_containers && deadline.after == asked[0].1.after);
     for (place, deadline) in asked {
         if is_for_clients {
-            let policy = Policy { timeout: Some(deadline.after), ..Policy::default() };
+            let policy = CallSettings { timeout: Some(deadline.after), ..CallSettings::default() };
             // An API and its RPC server often have one name.
             let alias = format!("asked#{place}");
             inventory.components[*place].aliases.push(alias.clone());
@@ -145,13 +145,13 @@ pub(super) fn limit_callers(deadlines: &OrderedMap<usize, Deadline>, inventory: 
     }
 }
 
-fn shorten(policy: &mut Policy, deadline: Span) {
-    let default = if policy.profile == Some("go-zero") { RPC_TIMEOUT } else { NO_TIMEOUT };
+fn shorten(policy: &mut CallSettings, deadline: Span) {
+    let default = if policy.profile == Some(CallProfile::GoZero) { RPC_TIMEOUT } else { NO_TIMEOUT };
     if deadline < policy.timeout.unwrap_or(default) {
         policy.timeout = Some(deadline);
         // The server ends such a request with the status 503, so its caller sees no timeout.
         if let Some(kinds) = policy.retry_on {
-            policy.retry_on = kinds.with_timeouts_as_answers();
+            policy.retry_on = with_timeouts_as_answers(kinds);
             policy.retries = policy.retry_on.map_or(Some(0), |_| policy.retries);
         }
     }
@@ -221,7 +221,11 @@ fn operation(root: &Node) -> Operation {
         root.ignore_at("~Middlewares.Breaker", "only the breakers of clients are simulated");
     }
     let queue = is_http(root).then(|| max_conns(root)).filter(|max| !sheds || *max != MAX_CONNS);
-    Operation { profile: Some(if sheds { "go-zero" } else { "grpc-go" }), queue, ..Operation::default() }
+    Operation {
+        profile: Some(if sheds { ServiceProfile::GoZero } else { ServiceProfile::GrpcGo }),
+        queue,
+        ..Operation::default()
+    }
 }
 
 fn max_conns(root: &Node) -> u64 {

@@ -11,6 +11,7 @@ use super::{File, Source};
 use crate::declared::{Backend, Component};
 use crate::document::{Ledger, Node};
 use crate::names::file_name;
+use crate::policy::Balancing;
 use crate::{Kind, Refusal};
 
 /// The weight of one route. No file says how many requests take it, so all routes count alike.
@@ -96,7 +97,7 @@ fn component(product: &str, mut backends: Vec<Backend>, listens: &[&str]) -> Com
     notes.extend(upstream::unite(&mut backends));
     notes.extend(upstream::overlap(&backends));
     notes.extend(upstream::unchecked(&backends));
-    if backends.iter().any(|it| it.is_tcp && it.servers.len() > 1 && it.policy.balancer != Some("first")) {
+    if backends.iter().any(|it| it.is_tcp && it.servers.len() > 1 && it.policy.balancer != Some(Balancing::First)) {
         notes.push(BY_CONNECTION.to_owned());
     }
     Component {

@@ -1,11 +1,12 @@
 //! Servers among which a proxy balances: a cluster of Envoy, an upstream of nginx or a backend of HAProxy.
 
+use crate::concise;
 use crate::configured::Address;
 use crate::declared::{Backend, alias_on_machine};
 use crate::document::Node;
-use crate::numbers::listing;
+use crate::numbers::{clamped, listing};
 use crate::operation::{Operation, Probe};
-use crate::policy::Policy;
+use crate::policy::{Balancing, CallSettings};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use std::net::{IpAddr, Ipv4Addr};
 use std::rc::Rc;
@@ -47,17 +48,17 @@ pub(super) struct Upstream {
     /// Whether the proxy sees no requests, and balances connections.
     pub(super) is_tcp: bool,
     operation: Operation,
-    pub(super) policy: Policy,
+    pub(super) policy: CallSettings,
 }
 
 impl Upstream {
     /// A policy without a balancer stands for round robin.
-    pub(super) fn new(name: &str, mut servers: Vec<Server>, mut policy: Policy, probe: Option<Probe>) -> Self {
+    pub(super) fn new(name: &str, mut servers: Vec<Server>, mut policy: CallSettings, probe: Option<Probe>) -> Self {
         servers.retain(|server| server.weight > 0);
         servers.order_by_key(|server| server.priority);
         let active = servers.iter().take_while(|server| server.priority == servers[0].priority).count();
         if active == 1 && servers.len() > 1 {
-            policy.balancer = Some("first");
+            policy.balancer = Some(Balancing::First);
         } else {
             let reason = "a standby of lower priority is simulated only behind a single server";
             servers.drain(active..).for_each(|standby| standby.source.ignore(reason));
@@ -65,7 +66,7 @@ impl Upstream {
         let mut operation = Operation { probe, ..Operation::default() };
         match servers[..active].iter().find(|server| server.weight != servers[0].weight) {
             Some(_) if policy.balancer.is_none() => {
-                policy.balancer = Some("weighted-round-robin");
+                policy.balancer = Some(Balancing::WeightedRoundRobin);
                 // Another upstream may list the same servers in another order.
                 servers.order_by_key(|server| (server.address.len(), server.address, server.port));
                 operation.weights = servers.iter().map(|server| server.weight).collect();
@@ -92,7 +93,7 @@ impl Upstream {
     }
 
     /// What a route with this weight calls. Hosts that no file declares become the instances of one service with the upstream's name.
-    pub(super) fn backends(&self, weight: u64, policy: Policy) -> Vec<Backend> {
+    pub(super) fn backends(&self, weight: u64, policy: CallSettings) -> Vec<Backend> {
         let total: u64 = self.hosts.values().sum();
         let backend = |(host, part): (&String, &u64)| Backend {
             host: host.clone(),
@@ -104,7 +105,7 @@ impl Upstream {
             servers: Rc::clone(&self.addresses),
             is_tcp: self.is_tcp,
             weight: weight * part / total,
-            policy: policy.or(self.policy),
+            policy: policy.or(&self.policy),
             ..Backend::default()
         };
         self.hosts.iter().map(backend).collect()
@@ -144,8 +145,8 @@ pub(super) fn shared_limits(backends: &[Backend]) -> Option<String> {
     let mut limited = backends.iter().filter(|it| it.policy.pool.is_some() || it.policy.at_once.is_some());
     // The ports of a machine that has only a number are different services.
     let port = |backend: &Backend| backend.servers.first().filter(|address| host(address).is_none()).cloned();
-    let second =
-        limited.find(|it| *first.entry((&it.host, port(it), it.policy.written())).or_insert(&it.name) != &it.name)?;
+    let second = limited
+        .find(|it| *first.entry((&it.host, port(it), concise::lines(it.policy))).or_insert(&it.name) != &it.name)?;
     let cure = "To keep them apart, import them with different values";
     Some(format!("Several upstreams have equal limits for {}, and share one here. {cure}.", second.host))
 }
@@ -166,7 +167,7 @@ pub(super) fn unite(backends: &mut [Backend]) -> Option<String> {
     let mut has_lost_order = false;
     for backend in backends {
         let Some((name, differ)) = united.get(&backend.name).copied() else { continue };
-        has_lost_order |= differ && backend.policy.balancer.take_if(|balancer| *balancer == "first").is_some();
+        has_lost_order |= differ && backend.policy.balancer.take_if(|balancer| *balancer == Balancing::First).is_some();
         // A server without a host name has that of its upstream.
         if backend.host == backend.name && backend.servers.iter().all(|it| host(it) != Some(&backend.host)) {
             name.clone_into(&mut backend.host);
@@ -206,11 +207,11 @@ pub(super) fn limits_of<'n>(settings: impl Iterator<Item = Option<&'n Node>>) ->
 }
 
 /// The limit of connections that each of several servers has, from the limits with their sources. A scenario has one for all.
-pub(super) fn limit_of_each(limits: &[(u64, &Node)]) -> Option<u64> {
+pub(super) fn limit_of_each(limits: &[(u64, &Node)]) -> Option<u32> {
     let max = limits.iter().map(|(limit, _)| *limit).max().filter(|_| limits.len() > 1)?;
     let lower = limits.iter().filter(|(limit, _)| *limit < max);
     lower.for_each(|(_, source)| source.ignore("each server may have as many as the greatest limit here"));
-    Some(max)
+    Some(clamped(max))
 }
 
 /// The name or the alias that a container at an address would have.

@@ -2,7 +2,7 @@
 
 use super::resilience::{self, Instance, Module};
 use super::setting::Setting;
-use crate::policy::Policy;
+use crate::policy::CallSettings;
 use faultlab_core::engine::Span;
 
 const DEFAULT_TIMEOUT: Span = Span::from_secs(60);
@@ -53,8 +53,8 @@ impl<'s> Feign<'s> {
     }
 
     /// How a client without settings of its own calls.
-    pub(super) fn usual_policy(&self) -> Policy {
-        let mut policy = Policy { timeout: Some(self.timeout(&self.default)), ..Policy::default() };
+    pub(super) fn usual_policy(&self) -> CallSettings {
+        let mut policy = CallSettings { timeout: Some(self.timeout(&self.default)), ..CallSettings::default() };
         self.guards("default").iter().for_each(|(_, guard)| guard.apply(&mut policy));
         policy
     }

@@ -6,7 +6,9 @@ use super::setting::{Setting, duration};
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
 use crate::document::SHADOWED;
-use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy};
+use crate::numbers::clamped;
+use crate::policy::Failure::{Error, Overloaded, Refused, Reset, Timeout};
+use crate::policy::{Backoff, Brief, CallSettings, NO_TIMEOUT, any_of, failures_of_status};
 use crate::words::relaxed;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 use faultlab_core::engine::{Factor, Span};
@@ -124,7 +126,7 @@ fn weight(route: &Setting) -> Option<(String, u64)> {
     Some((predicate.words(0, "group").pop()?, weight.into()))
 }
 
-fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
+fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> CallSettings {
     // Here the gateway takes only a number of milliseconds, and drops `2s` in silence.
     let own = route.at("metadata.response-timeout");
     let of_all = gateway.at("httpclient.response-timeout");
@@ -137,7 +139,7 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
             .and_then(|_| own.timeout())
             .or(of_all.timeout())
     };
-    let mut policy = Policy { timeout: timeout.or(Some(NO_TIMEOUT)), ..Policy::default() };
+    let mut policy = CallSettings { timeout: timeout.or(Some(NO_TIMEOUT)), ..CallSettings::default() };
     // The gateway numbers each list on its own, and sorts all filters by these numbers.
     let lists = [gateway.at("default-filters"), route.at("filters")];
     let mut filters: Vec<_> = lists.iter().flat_map(|list| list.items().into_iter().enumerate()).collect();
@@ -150,7 +152,7 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> Policy {
             }
             "Retry" if policy.retries.is_none() => {
                 let is_limited = policy.timeout < timeout.or(Some(NO_TIMEOUT));
-                policy = retry(&filter, is_servlet(root), is_limited).or(policy);
+                policy = retry(&filter, is_servlet(root), is_limited).or(&policy);
             }
             "CircuitBreaker" => add_breaker(root, route, &filter, &mut policy),
             "Retry" => filter.setting.ignore("only the innermost `Retry` of a route is simulated"),
@@ -169,14 +171,14 @@ fn takes_no_get(route: &Setting) -> bool {
     predicates.any(|step| step.name == "Method" && !step.inline.is_empty() && !step.inline.contains(&"GET".to_owned()))
 }
 
-fn add_breaker(root: &Setting, route: &Setting, filter: &Step, policy: &mut Policy) {
+fn add_breaker(root: &Setting, route: &Setting, filter: &Step, policy: &mut CallSettings) {
     let name = filter
         .words(0, "name")
         .pop()
         .or_else(|| filter.words(0, "id").pop())
         .or_else(|| route.at("id").text())
         .unwrap_or_default();
-    let mut own = Policy::default();
+    let mut own = CallSettings::default();
     for module in resilience::of_spring_cloud(root) {
         Instance::exactly(root, *module, &name).apply(&mut own);
     }
@@ -192,30 +194,29 @@ fn add_breaker(root: &Setting, route: &Setting, filter: &Step, policy: &mut Poli
 /// The defaults and the order of arguments are those of `RetryGatewayFilterFactory`.
 ///
 /// `is_limited` says that a time limiter ends an attempt, and not the gateway's own timeout.
-fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> Policy {
+fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> CallSettings {
     let args = filter.setting.at("args");
     let methods = filter.words(2, "methods");
     if !methods.is_empty() && !methods.iter().any(|method| method.eq_ignore_ascii_case("GET")) {
         filter.setting.ignore("this `Retry` is not for GET, which all simulated requests count as");
-        return Policy::default();
+        return CallSettings::default();
     }
     let exceptions = args.at("exceptions");
-    let mut kinds =
-        if exceptions.is_set() { resilience::failures(&exceptions) } else { vec!["refused", "reset", "timeout"] };
+    let mut kinds = if exceptions.is_set() { resilience::failures(&exceptions) } else { vec![Refused, Reset, Timeout] };
     // The two throw different exceptions, and only the gateway's is among the defaults.
     let thrown = if is_limited { "java.util.concurrent.TimeoutException" } else { "support.TimeoutException" };
     let is_named = exceptions.words().iter().any(|class| class.ends_with(thrown) || class.starts_with("java.lang."));
     if !is_servlet && !is_named && (is_limited || exceptions.is_set()) {
-        kinds.retain(|kind| *kind != "timeout");
+        kinds.retain(|kind| *kind != Timeout);
     }
     // Statuses add to the series, and do not replace it.
     let series = if args.at("series").is_set() { args.at("series").words() } else { vec!["SERVER_ERROR".to_owned()] };
     for status in series.iter().chain(&filter.words(1, "statuses")) {
         kinds.extend(match &*relaxed(status) {
-            "servererror" => &["overloaded", "error"],
-            "serviceunavailable" | "toomanyrequests" => &["overloaded"][..],
-            "internalservererror" => &["error"],
-            code => Failures::of_status(code),
+            "servererror" => &[Overloaded, Error],
+            "serviceunavailable" | "toomanyrequests" => &[Overloaded][..],
+            "internalservererror" => &[Error],
+            code => failures_of_status(code),
         });
     }
     let first = filter.parsed(3, "backoff.first-backoff", duration);
@@ -229,11 +230,11 @@ fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> Policy {
     let retries = filter.parsed(0, "retries", |number| number.parse::<u64>().ok()).unwrap_or(3);
     // The gateway for Spring MVC counts the first attempt too.
     let retries = retries.saturating_sub(is_servlet.into());
-    Policy {
-        retries: Some(if kinds.is_empty() { 0 } else { retries }),
-        retry_on: Failures::named(&kinds),
-        backoff: first.map(|first| Backoff { first, most, jitter: false, factor }),
-        ..Policy::default()
+    CallSettings {
+        retries: Some(if kinds.is_empty() { 0 } else { clamped(retries) }),
+        retry_on: any_of(&kinds),
+        backoff: first.map(|first| Brief(Backoff { first, most, jitter: false, factor })),
+        ..CallSettings::default()
     }
 }
 

@@ -23,7 +23,7 @@ use crate::declared::{Backend, Build, Component, Fact, Inventory, hosts};
 use crate::document::{Harmless, Ledger};
 use crate::names::file_name;
 use crate::numbers::listing;
-use crate::operation::Operation;
+use crate::operation::{Operation, ServiceProfile};
 use crate::words::relaxed;
 use applications::Application;
 use clients::Peers;
@@ -306,7 +306,7 @@ fn tomcat(root: &Setting) -> Operation {
     tomcat.at("max-threads").ignore("Spring Boot 3 reads only `threads.max`; here this counts too");
     let is_stated = tomcat.is_set() || threads != 200;
     Operation {
-        profile: Some("tomcat"),
+        profile: Some(ServiceProfile::Tomcat),
         workers: is_stated.then_some(threads),
         queue: is_stated.then_some(connections - threads + backlog),
         ..Operation::default()

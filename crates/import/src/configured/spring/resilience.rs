@@ -5,7 +5,8 @@
 use super::setting::Setting;
 use crate::declared::Backend;
 use crate::numbers::{clamped, percent};
-use crate::policy::{Backoff, Breaker, Failures, Limit, NO_TIMEOUT, Policy};
+use crate::policy::Failure::{Error, Overloaded, Refused, Reset, Timeout};
+use crate::policy::{Backoff, Breaker, Brief, CallSettings, Failure, Limit, NO_TIMEOUT, any_of};
 use crate::words::relaxed;
 use faultlab_architecture::calls::BreakerWindow as Window;
 use faultlab_core::engine::{Factor, Share, Span};
@@ -125,13 +126,13 @@ impl<'s> Instance<'s> {
         first
     }
 
-    pub(super) fn apply(&self, policy: &mut Policy) {
+    pub(super) fn apply(&self, policy: &mut CallSettings) {
         match self.module {
-            Module::Breaker => policy.breaker = Some(self.breaker()),
-            Module::Retry => *policy = self.retry().or(*policy),
+            Module::Breaker => policy.breaker = Some(Brief(self.breaker())),
+            Module::Retry => *policy = self.retry().or(policy),
             Module::TimeLimiter => policy.timeout = Some(self.time_limit().min(policy.timeout.unwrap_or(NO_TIMEOUT))),
-            Module::Bulkhead => policy.at_once = self.at("max-concurrent-calls").positive().or(Some(25)),
-            Module::RateLimiter => policy.limit = self.limit(),
+            Module::Bulkhead => policy.at_once = Some(self.at("max-concurrent-calls").positive().map_or(25, clamped)),
+            Module::RateLimiter => policy.limit = self.limit().map(Brief),
         }
     }
 
@@ -155,7 +156,7 @@ impl<'s> Instance<'s> {
 
     /// Keeps the retries of those exceptions that are thrown. Feign wraps each failure in one of its own. A timeout is the
     /// exception of a time limiter if that `is_first`, and else that of the client. Without a limiter, `is_first` is none.
-    pub(super) fn follow_client(&self, policy: &mut Policy, is_feign: bool, is_first: Option<bool>) {
+    pub(super) fn follow_client(&self, policy: &mut CallSettings, is_feign: bool, is_first: Option<bool>) {
         let exceptions = self.at("retry-exceptions");
         let classes = exceptions.words();
         let is_blocking_client = classes.iter().any(|class| class.starts_with("org.springframework.web.client."));
@@ -175,7 +176,7 @@ impl<'s> Instance<'s> {
                 _ => is_first != Some(true),
             };
             if !is_feign || is_of_limiter || class.starts_with("feign.") || class.starts_with("java.lang.") {
-                kinds.extend(of_class(class).into_iter().flatten().filter(|kind| has_timeouts || **kind != "timeout"));
+                kinds.extend(of_class(class).into_iter().flatten().filter(|kind| has_timeouts || **kind != Timeout));
             }
         }
         if classes.is_empty() {
@@ -187,7 +188,7 @@ impl<'s> Instance<'s> {
                 return exceptions.ignore("all failures are guessed to be retried");
             }
         }
-        policy.retry_on = Failures::named(&kinds);
+        policy.retry_on = any_of(&kinds);
         if kinds.is_empty() {
             exceptions.ignore(match is_feign {
                 true => "Feign, which is taken to make the call, throws none of these, so nothing is retried",
@@ -227,7 +228,7 @@ impl<'s> Instance<'s> {
         }
     }
 
-    fn retry(&self) -> Policy {
+    fn retry(&self) -> CallSettings {
         let attempts = self.at("max-attempts").positive().or_else(|| self.at("max-retry-attempts").positive());
         // Resilience4j works out the waits where `waitDuration` is set. Settings above that place change nothing.
         let level = self.configs.iter().position(|config| config.at("wait-duration").is_set());
@@ -246,7 +247,11 @@ impl<'s> Instance<'s> {
             [] => Backoff { first: DEFAULT_WAIT, most: DEFAULT_WAIT, ..Backoff::default() },
             configs => Self { module: self.module, configs: configs.to_vec() }.backoff(),
         };
-        Policy { retries: Some(attempts.unwrap_or(3) - 1), backoff: Some(backoff), ..Policy::default() }
+        CallSettings {
+            retries: Some(clamped(attempts.unwrap_or(3) - 1)),
+            backoff: Some(Brief(backoff)),
+            ..CallSettings::default()
+        }
     }
 
     fn backoff(&self) -> Backoff {
@@ -281,7 +286,7 @@ impl<'s> Instance<'s> {
             let permits = u128::from(permits) * u128::from(time.as_nanos()) / u128::from(period.as_nanos());
             permits.min(1_000_000_000_000) as u64
         };
-        let rate = crate::numbers::rate(within(Span::from_secs(1_000))).parse().ok()?;
+        let rate = crate::numbers::rate(within(Span::from_secs(1_000)));
         if !wait.is_zero() {
             self.at("limit-refresh-period").ignore("calls above the limit fail at once here, and wait for no permit");
         }
@@ -290,7 +295,7 @@ impl<'s> Instance<'s> {
 }
 
 /// The kinds of failures that a list of exceptions stands for.
-pub(super) fn failures(exceptions: &Setting) -> Vec<&'static str> {
+pub(super) fn failures(exceptions: &Setting) -> Vec<Failure> {
     let kinds = |class: &String| {
         of_class(class).unwrap_or_else(|| {
             exceptions.ignore(UNKNOWN_CLASS);
@@ -300,19 +305,17 @@ pub(super) fn failures(exceptions: &Setting) -> Vec<&'static str> {
     exceptions.words().iter().flat_map(kinds).copied().collect()
 }
 
-fn of_class(class: &str) -> Option<&'static [&'static str]> {
+fn of_class(class: &str) -> Option<&'static [Failure]> {
     // The `$` of an inner class is no placeholder.
     Some(match class.rsplit(['.', '$']).next().unwrap_or_default().trim_end_matches("Exception") {
-        "" | "Throwable" | "Runtime" | "Feign" | "RestClient" => {
-            &["refused", "reset", "timeout", "overloaded", "error"]
-        }
-        "IO" | "ResourceAccess" | "Retryable" | "WebClientRequest" => &["refused", "reset", "timeout"],
-        "Socket" => &["refused", "reset"],
-        "Connect" => &["refused"],
-        "Timeout" | "SocketTimeout" => &["timeout"],
-        "HttpServerError" | "FeignServer" | "WebClientResponse" => &["overloaded", "error"],
-        "ServiceUnavailable" | "TooManyRequests" => &["overloaded"],
-        "InternalServerError" => &["error"],
+        "" | "Throwable" | "Runtime" | "Feign" | "RestClient" => Failure::ALL,
+        "IO" | "ResourceAccess" | "Retryable" | "WebClientRequest" => &[Refused, Reset, Timeout],
+        "Socket" => &[Refused, Reset],
+        "Connect" => &[Refused],
+        "Timeout" | "SocketTimeout" => &[Timeout],
+        "HttpServerError" | "FeignServer" | "WebClientResponse" => &[Overloaded, Error],
+        "ServiceUnavailable" | "TooManyRequests" => &[Overloaded],
+        "InternalServerError" => &[Error],
         _ => return None,
     })
 }

@@ -4,7 +4,7 @@ use super::setting::{Setting, duration};
 use crate::configured::address::{Address, UNKNOWN_HOST};
 use crate::declared::Backend;
 use crate::numbers::clamped;
-use crate::policy::{NO_TIMEOUT, Policy, Pool};
+use crate::policy::{Brief, CallSettings, NO_TIMEOUT, Pool};
 use crate::words::{has, relaxed};
 use faultlab_core::engine::Span;
 
@@ -24,12 +24,12 @@ pub(super) fn all(root: &Setting) -> Vec<Backend> {
     let mut stores: Vec<Backend> = sources.iter().filter_map(database).collect();
 
     stores.extend(redis(root));
-    stores.extend(store(&root.at("minio"), &["endpoint", "url"], "minio", Policy::default()));
+    stores.extend(store(&root.at("minio"), &["endpoint", "url"], "minio", CallSettings::default()));
 
     let pool = Pool { size: 100, wait: Span::from_secs(120), ..Pool::default() };
-    let driver = Policy { timeout: Some(NO_TIMEOUT), pool: Some(pool), ..Policy::default() };
+    let driver = CallSettings { timeout: Some(NO_TIMEOUT), pool: Some(Brief(pool)), ..CallSettings::default() };
     stores.extend(store(&spring.any(&["data.mongodb", "mongodb"]), &["uri", "host"], "mongodb", driver));
-    stores.extend(store(&spring.at("elasticsearch"), &["uris", "rest.uris"], "elasticsearch", Policy::default()));
+    stores.extend(store(&spring.at("elasticsearch"), &["uris", "rest.uris"], "elasticsearch", CallSettings::default()));
 
     let stream = spring.at("cloud.stream");
     let binder = stream.at("default-binder").text();
@@ -45,7 +45,7 @@ pub(super) fn all(root: &Setting) -> Vec<Backend> {
         // A broker in the file for all services does not say which of them use it.
         let is_bound = stream.is_own() && binder.as_ref().is_none_or(|binder| product.starts_with(binder));
         if spring.at(path).is_own() || is_bound {
-            stores.extend(store(&spring.at(path), &keys, product, Policy::default()));
+            stores.extend(store(&spring.at(path), &keys, product, CallSettings::default()));
         }
     }
     stores
@@ -72,7 +72,10 @@ fn url_of<'s>(source: &Setting<'s>) -> Setting<'s> {
 
 pub(super) fn redis(root: &Setting) -> Option<Backend> {
     let redis = root.any(&["spring.data.redis", "spring.redis"]);
-    let lettuce = Policy { timeout: redis.at("timeout").timeout().or(Some(Span::from_secs(60))), ..Policy::default() };
+    let lettuce = CallSettings {
+        timeout: redis.at("timeout").timeout().or(Some(Span::from_secs(60))),
+        ..CallSettings::default()
+    };
     store(&redis, &["sentinel.nodes", "url", "cluster.nodes", "host"], "redis", lettuce)
 }
 
@@ -88,7 +91,7 @@ pub(super) fn only_consumes(root: &Setting) -> bool {
 }
 
 /// The store of a section, in which one of `keys` has the address. Without any, it is on the same machine.
-fn store(section: &Setting, keys: &[&str], product: &str, policy: Policy) -> Option<Backend> {
+fn store(section: &Setting, keys: &[&str], product: &str, policy: CallSettings) -> Option<Backend> {
     let setting = section.is_set().then(|| section.any(keys))?;
     let url = setting.words().join(",");
     let mut address = address(&setting, &url, 0);
@@ -137,7 +140,8 @@ fn database(source: &Setting) -> Option<Backend> {
     // With `jdbc-url` the section is bound to the pool itself.
     let section = if source.at("jdbc-url").is_set() { source.clone() } else { source.at("hikari") };
     let pool = if source.name() == "r2dbc" { r2dbc(&source.at("pool")) } else { is_hikari.then(|| hikari(&section)) };
-    let policy = Policy { timeout: timeout.or(Some(NO_TIMEOUT)), pool, ..Policy::default() };
+    let policy =
+        CallSettings { timeout: timeout.or(Some(NO_TIMEOUT)), pool: pool.map(Brief), ..CallSettings::default() };
     let url = if url.contains(['/', '@']) && !url.contains(":///") { &url } else { "" };
     Some(address(&setting, url, usize::from(stated.is_some())).store(product, policy))
 }

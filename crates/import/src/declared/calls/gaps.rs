@@ -9,6 +9,7 @@ use crate::declared::{Component, Route, addresses};
 use crate::graph::{Graph, Way};
 use crate::names::valid;
 use crate::numbers::{few, list, listing};
+use crate::policy::CallProfile;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
 /// The components that each calls.
@@ -177,7 +178,12 @@ impl System<'_> {
     }
 
     /// The first note, if too many services have no stated caller. `entered` are those that an ingress names.
-    pub(super) fn too_little(&self, links: &Links, entered: &OrderedSet<usize>, mesh: Option<&str>) -> Option<String> {
+    pub(super) fn too_little(
+        &self,
+        links: &Links,
+        entered: &OrderedSet<usize>,
+        mesh: Option<CallProfile>,
+    ) -> Option<String> {
         let needs_caller = |place: &usize| {
             let role = self.roles[*place];
             let has_broker = links.called[*place].keys().any(|to| self.roles[*to] == Role::Broker);

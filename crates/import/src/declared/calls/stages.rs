@@ -2,11 +2,12 @@
 
 use super::System;
 use super::links::{Link, Links};
+use crate::concise;
 use crate::declared::evidence::{Rank, Role};
 use crate::declared::routing::Destination;
 use crate::declared::{addresses, products};
 use crate::graph::{ALWAYS, Call, Way};
-use crate::policy::Policy;
+use crate::policy::{Brief, CallSettings, hides_retries, through};
 use faultlab_core::engine::ordered::OrderedMap;
 
 /// Where calls form a cycle, that with the least weight is left out. Several weak links of one call count less than a
@@ -29,11 +30,11 @@ impl Links<'_, '_> {
         let mut known: OrderedMap<_, usize> = OrderedMap::new();
         for link in &self.kept[from] {
             // Two Services of one workload may have different rules, or select other workloads too.
-            let key = Vec::from_iter(link.reached.iter().map(|to| (to.place, to.policy.written())));
+            let key = Vec::from_iter(link.reached.iter().map(|to| (to.place, concise::lines(to.policy))));
             let policy = link.backend.map(|backend| backend.policy).unwrap_or_default();
             // Each route of a proxy has its own weight and policy. So has each of several clients of one server.
             let is_same =
-                |stage: &&usize| !has_routes && policy.or(stages[**stage][0].policy) == stages[**stage][0].policy;
+                |stage: &&usize| !has_routes && policy.or(&stages[**stage][0].policy) == stages[**stage][0].policy;
             let Some(stage) = known.get(&key).filter(is_same) else {
                 known.insert(key, stages.len());
                 stages.push(link.reached.iter().map(|to| system.call(from, link, to)).collect());
@@ -42,7 +43,7 @@ impl Links<'_, '_> {
             for call in &mut stages[*stage] {
                 call.weight += weight(link.rank);
                 // In a scenario, calls with equal settings share their pool.
-                if let (Some(pool), Some(other)) = (&mut call.policy.pool, policy.pool) {
+                if let (Some(Brief(pool)), Some(Brief(other))) = (&mut call.policy.pool, policy.pool) {
                     pool.size = pool.size.saturating_add(other.size);
                 }
             }
@@ -56,13 +57,15 @@ impl System<'_> {
     /// The share of a proxy's call is only a weight so far.
     fn call(&self, from: usize, link: &Link, to: &Destination) -> Call {
         let is_choice = link.reached.len() > 1;
-        let usual = if self.is_store(to.place) { Policy::default() } else { self.components[from].usual_policy };
+        let usual = if self.is_store(to.place) { CallSettings::default() } else { self.components[from].usual_policy };
         let weight_of_route = link.backend.map_or(1, |backend| backend.weight.max(1));
         let has_default = self.components[to.place].serves_flags() && !self.roles[from].is_proxy();
+        let own = link.backend.map_or(usual, |backend| backend.policy);
         Call {
             share: if is_choice { to.share } else { ALWAYS }.saturating_mul(weight_of_route),
             way: if is_choice { Way::OneOf } else { Way::Waited },
-            policy: link.backend.map_or(usual, |backend| backend.policy).through(to.policy),
+            policy: through(own, to.policy),
+            hides_retries: hides_retries(own, to.policy),
             optional: has_default || link.backend.is_some_and(|backend| backend.is_optional),
             ..Call::to(to.place, weight(link.rank))
         }

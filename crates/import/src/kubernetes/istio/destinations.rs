@@ -5,11 +5,12 @@
 
 use crate::declared::{Inventory, Route};
 use crate::document::Node;
-use crate::kubernetes::injection::ISTIO;
 use crate::kubernetes::services::{has_own_protocol, main_port};
 use crate::kubernetes::{Manifests, Object};
 use crate::numbers::{clamped, percent};
-use crate::policy::{Ejection, Policy, Protocol, RetriesAtOnce};
+use crate::policy::{
+    Balancing, Brief, CallProfile, CallSettings, Ejection, Protocol, RetriesAtOnce, limit_connections,
+};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
 
@@ -59,7 +60,7 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
         let mut add = |host: String, of_subset| {
             let policy = policy(&layers([of_subset, whole], port), port);
             let route = |rule: &&Object| Route {
-                mesh: Some(ISTIO),
+                mesh: Some(CallProfile::Istio),
                 source: Rc::clone(&rule.node),
                 host,
                 to: Vec::new(),
@@ -82,7 +83,8 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
         }
         add(host.clone(), None);
     }
-    let mut policies = inventory.routes.iter().filter(|route| route.mesh == Some(ISTIO)).map(|route| route.policy);
+    let mut policies =
+        inventory.routes.iter().filter(|route| route.mesh == Some(CallProfile::Istio)).map(|route| route.policy);
     inventory.about.extend(policies.any(|it| it.at_once.is_some() || it.pool.is_some()).then(|| INBOUND.to_owned()));
     subsets
 }
@@ -149,7 +151,7 @@ fn layers<'n>(policies: [Option<&'n Node>; 2], port: Option<&Node>) -> Vec<&'n N
     layers
 }
 
-fn policy(layers: &[&Node], port: Option<&Node>) -> Policy {
+fn policy(layers: &[&Node], port: Option<&Node>) -> CallSettings {
     let section = |name: &str| layers.iter().find_map(|layer| layer.at(name));
     let budget = section("retryBudget").map(|budget| RetriesAtOnce {
         least: positive(budget, "minRetryConcurrency").map_or(3, clamped),
@@ -160,10 +162,13 @@ fn policy(layers: &[&Node], port: Option<&Node>) -> Policy {
                 .map_or(20, |it: f64| it.round() as u64),
         ),
     });
-    let policy =
-        Policy { retries_at_once: budget, eject: section("outlierDetection").and_then(ejection), ..Policy::default() };
+    let policy = CallSettings {
+        retries_at_once: budget.map(Brief),
+        eject: section("outlierDetection").and_then(ejection).map(Brief),
+        ..CallSettings::default()
+    };
     let others = [section("loadBalancer").map(balancer), section("connectionPool").map(|pool| limits(pool, port))];
-    others.into_iter().flatten().fold(policy, Policy::or)
+    others.into_iter().flatten().fold(policy, |policy, other| policy.or(&other))
 }
 
 /// Istio takes 0 for a field that is not set.
@@ -171,24 +176,31 @@ fn positive(owner: &Node, path: &str) -> Option<u64> {
     owner.number_at(path).filter(|number| *number > 0)
 }
 
-fn balancer(section: &Node) -> Policy {
+fn balancer(section: &Node) -> CallSettings {
     if let Some(hash) = section.at("consistentHash") {
         // An empty map chooses the algorithm. Entering it marks it as read.
         let [_, maglev] = ["ringHash", "maglev"].map(|key| hash.at(key).map(Node::entries));
         if hash.flag_at("useSourceIp") == Some(true) {
             hash.ignore_at("useSourceIp", "it ties each caller to one pod, but here requests spread by their keys");
         }
-        return Policy { balancer: Some(if maglev.is_some() { "maglev" } else { "ring-hash" }), ..Policy::default() };
+        return CallSettings {
+            balancer: Some(if maglev.is_some() { Balancing::Maglev } else { Balancing::RingHash }),
+            ..CallSettings::default()
+        };
     }
     let named = |name| match name {
-        "ROUND_ROBIN" => Some("round-robin"),
-        "RANDOM" => Some("random"),
-        "LEAST_REQUEST" | "LEAST_CONN" | "UNSPECIFIED" => Some("least-of-two"),
+        "ROUND_ROBIN" => Some(Balancing::RoundRobin),
+        "RANDOM" => Some(Balancing::Random),
+        "LEAST_REQUEST" | "LEAST_CONN" | "UNSPECIFIED" => Some(Balancing::LeastOfTwo),
         _ => None,
     };
     let balancer = section.at("simple").and_then(|name| name.parsed(named));
-    let warmups = ["warmup.duration", "warmupDurationSecs"].into_iter().filter(|_| balancer != Some("random"));
-    Policy { balancer, slow_start: warmups.filter_map(|path| section.length_at(path)).next(), ..Policy::default() }
+    let warmups = ["warmup.duration", "warmupDurationSecs"].into_iter().filter(|_| balancer != Some(Balancing::Random));
+    CallSettings {
+        balancer,
+        slow_start: warmups.filter_map(|path| section.length_at(path)).next(),
+        ..CallSettings::default()
+    }
 }
 
 /// Whether the `appProtocol` of a port, or else its name, is one of these before any hyphen.
@@ -220,16 +232,16 @@ fn seems_grpc(port: Option<&Node>) -> bool {
     names.any(|name| crate::words::has(name, "grpc"))
 }
 
-fn limits(pool: &Node, port: Option<&Node>) -> Policy {
+fn limits(pool: &Node, port: Option<&Node>) -> CallSettings {
     // A connection too many is refused.
     if is_opaque(port) {
-        return Policy { at_once: positive(pool, "tcp.maxConnections"), ..Policy::default() };
+        return CallSettings { at_once: positive(pool, "tcp.maxConnections").map(clamped), ..CallSettings::default() };
     }
-    let mut policy = Policy {
-        at_once: positive(pool, "http.http2MaxRequests"),
+    let mut policy = CallSettings {
+        at_once: positive(pool, "http.http2MaxRequests").map(clamped),
         retries_at_once: positive(pool, "http.maxRetries")
-            .map(|least| RetriesAtOnce { least: clamped(least), share: percent(0) }),
-        ..Policy::default()
+            .map(|least| Brief(RetriesAtOnce { least: clamped(least), share: percent(0) })),
+        ..CallSettings::default()
     };
     let is_http2 = pool.text_at("http.h2UpgradePolicy") == Some("UPGRADE")
         || speaks(port, &["grpc", "http2", "kubernetes.io/h2c"])
@@ -237,7 +249,7 @@ fn limits(pool: &Node, port: Option<&Node>) -> Policy {
     if is_http2 && pool.at("http.maxRequestsPerConnection").and_then(Node::peek) != Some("1") {
         pool.ignore_at("tcp.maxConnections", "with HTTP/2 one connection carries all requests");
     } else if let Some(connections) = positive(pool, "tcp.maxConnections") {
-        policy.limit_connections(connections, positive(pool, "http.http1MaxPendingRequests"));
+        limit_connections(&mut policy, connections, positive(pool, "http.http1MaxPendingRequests"));
         if port.is_some() && protocol(port).is_none() && !is_http2 {
             pool.ignore_at(
                 "tcp.maxConnections",

@@ -9,7 +9,8 @@ use super::matching::{self, Reach, Rule};
 use super::{Manifests, Object, services};
 use crate::declared::{Entry, Inventory, Route};
 use crate::document::{Node, SHADOWED};
-use crate::policy::{Failures, Policy, Protocol, backoff_of_envoy};
+use crate::numbers::clamped;
+use crate::policy::{CallProfile, CallSettings, Protocol, backoff_of_envoy, failures_of_envoy};
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
 use std::rc::Rc;
 
@@ -58,7 +59,7 @@ pub(super) fn declare(manifests: &Manifests, inventory: &mut Inventory) -> Vec<S
             }
             let source = Rc::clone(&object.node);
             inventory.routes.push(Route {
-                mesh: Some(ISTIO),
+                mesh: Some(CallProfile::Istio),
                 source,
                 host,
                 to: entry.to.clone(),
@@ -179,24 +180,24 @@ fn port_of<'m>(manifests: &'m Manifests, object: &Object, rule: &Node) -> Option
     service.node.items_at("spec.ports").iter().map(|port| &**port).find(|port| port.text_at("port") == Some(number))
 }
 
-fn policy(rule: &Node, protocol: Option<Protocol>) -> Policy {
+fn policy(rule: &Node, protocol: Option<Protocol>) -> CallSettings {
     for key in ["mirror", "mirrors"] {
         rule.ignore_at(key, MIRRORED);
     }
     let total_timeout = rule.length_at("timeout").filter(|timeout| !timeout.is_zero());
-    let policy = Policy { profile: Some(ISTIO), total_timeout, ..Policy::default() };
+    let policy = CallSettings { profile: Some(CallProfile::Istio), total_timeout, ..CallSettings::default() };
     let Some(retries) = rule.at("retries") else { return policy };
     // With no attempts Istio drops the whole policy, and its timeout with it.
     let attempts = match retries.at("attempts").map_or(Some(0), Node::number) {
-        Some(0) => return Policy { retries: Some(0), ..policy },
-        attempts => attempts,
+        Some(0) => return CallSettings { retries: Some(0), ..policy },
+        attempts => attempts.map(clamped),
     };
     let retry_on =
-        retries.text_at("retryOn").filter(|text| !text.is_empty()).map(|text| Failures::of_envoy(text, protocol));
+        retries.text_at("retryOn").filter(|text| !text.is_empty()).map(|text| failures_of_envoy(text, protocol));
     if retry_on == Some(None) {
         retries.ignore_at("retryOn", "no simulated failure meets these conditions, so nothing is retried");
     }
-    Policy {
+    CallSettings {
         timeout: retries.length_at("perTryTimeout").filter(|timeout| !timeout.is_zero()),
         retries: if retry_on == Some(None) { Some(0) } else { attempts },
         retry_on: retry_on.flatten(),

@@ -71,7 +71,7 @@ pub(crate) fn vary(config: &mut Config, class: Class, rng: &mut Stream) {
 fn vary_further(config: &mut Config, rng: &mut Stream) {
     let calls = &mut config.calls;
     if calls.retries.is_some() {
-        calls.retry_on = once_in(2, rng).then(|| vec![Failure::Refused, Failure::Reset, Failure::Timeout]);
+        calls.retry_on = once_in(2, rng).then(|| vec![Failure::Refused, Failure::Reset, Failure::Timeout].into());
         calls.retry_elsewhere = once_in(2, rng).then_some(true);
         calls.total_timeout = once_in(2, rng).then_some(Span::from_secs(1));
     }

@@ -2,14 +2,14 @@
 
 use super::super::calls::{self, Broken, Choice, Dropping, Pool, Route, SlowStart};
 use super::super::config::CallProfile;
-use super::super::config::calls::{Balancing, Call, CallSettings, Throttling};
+use super::super::config::calls::{Balancing, Call, CallSettings, Failures, Throttling};
 use super::super::config::mesh::Placing;
 use super::super::context::{Propagation, Target};
 use super::super::fixed::Fixed;
 use super::super::instance::{Alternative, Step};
 use super::super::limiter::Limiter;
 use super::super::mesh;
-use super::super::message::{Failure, List};
+use super::super::message::List;
 use super::{Place, Topology};
 use crate::config::healing::Healing;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -154,9 +154,9 @@ impl<'t, 'c> Ways<'t, 'c> {
             timeout: settings.attempt_timeout(),
             total_timeout: settings.total_timeout,
             attempts: settings.retries.unwrap_or(0).saturating_add(1),
-            retry_on: settings.retry_on.clone().unwrap_or_else(|| Failure::ALL.to_vec()),
+            retry_on: settings.retry_on.unwrap_or(Failures::ALL).into(),
             retry_elsewhere: settings.retry_elsewhere.unwrap_or(false),
-            eject_on: settings.eject_on.clone().unwrap_or_else(|| Failure::ALL.to_vec()),
+            eject_on: settings.eject_on.unwrap_or(Failures::ALL).into(),
             may_eject_all: settings.eject.is_some_and(|eject| eject.0.panic == Some(Share::NEVER)),
             backoff: settings.backoff.map(|backoff| backoff.0.policy()),
             hedge: settings.hedge,

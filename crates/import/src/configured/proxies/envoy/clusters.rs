@@ -6,15 +6,15 @@ use super::config_of;
 use crate::document::Node;
 use crate::numbers::{self, clamped};
 use crate::operation::{CONNECTS_ONLY, Probe};
-use crate::policy::{Ejection, Policy, RetriesAtOnce};
+use crate::policy::{Balancing, Brief, CallSettings, Ejection, RetriesAtOnce, limit_connections};
 use faultlab_core::engine::{Share, Span};
 
 /// The default of `max_connections`, `max_pending_requests` and `max_requests`.
 const THRESHOLD: u64 = 1_024;
 
 pub(super) fn read(name: &str, cluster: &Node, is_tcp: bool) -> Upstream {
-    let mut policy = balancing(cluster).or(limits(cluster, is_tcp).unwrap_or_default());
-    policy.eject = ejection(cluster);
+    let mut policy = balancing(cluster).or(&limits(cluster, is_tcp).unwrap_or_default());
+    policy.eject = ejection(cluster).map(Brief);
     let probe = cluster.items_at("~health_checks").first().and_then(|check| probe(check));
     let mut servers = servers(cluster);
     if servers.is_empty() {
@@ -56,7 +56,7 @@ fn servers(cluster: &Node) -> Vec<Server<'_>> {
     servers
 }
 
-fn balancing(cluster: &Node) -> Policy {
+fn balancing(cluster: &Node) -> CallSettings {
     let extension = cluster.items_at("~load_balancing_policy.policies").first();
     let (name, config) = match extension.and_then(|policy| policy.at("~typed_extension_config")) {
         Some(extension) => {
@@ -69,20 +69,20 @@ fn balancing(cluster: &Node) -> Policy {
     };
     let balancer = |name: &str| match name {
         "round_robin" => Some(None),
-        "least_request" => Some(Some("least-of-two")),
-        "random" => Some(Some("random")),
-        "ring_hash" => Some(Some("ring-hash")),
-        "maglev" => Some(Some("maglev")),
+        "least_request" => Some(Some(Balancing::LeastOfTwo)),
+        "random" => Some(Some(Balancing::Random)),
+        "ring_hash" => Some(Some(Balancing::RingHash)),
+        "maglev" => Some(Some(Balancing::Maglev)),
         _ => None,
     };
-    Policy {
+    CallSettings {
         balancer: name.and_then(|name| name.parsed(|text| text.to_lowercase().split('.').find_map(balancer))).flatten(),
         slow_start: config.and_then(|config| config.length_at("~slow_start_config.slow_start_window")),
-        ..Policy::default()
+        ..CallSettings::default()
     }
 }
 
-fn limits(cluster: &Node, is_tcp: bool) -> Option<Policy> {
+fn limits(cluster: &Node, is_tcp: bool) -> Option<CallSettings> {
     let options = cluster.at("~typed_extension_protocol_options").map_or(&[][..], Node::entries).iter();
     let protocols =
         options.filter_map(|(_, options)| options.at("~explicit_http_config").or(options.at("~auto_config")));
@@ -97,26 +97,26 @@ fn limits(cluster: &Node, is_tcp: bool) -> Option<Policy> {
     let single = thresholds.items().is_empty().then_some(thresholds);
     let limits = thresholds.items().iter().map(|item| &**item).chain(single).find(|limits| is_default(limits))?;
     let threshold = |key: &str| limits.at(key)?.parsed(|text| text.parse::<u64>().ok().filter(|max| *max > 0));
-    let mut policy = Policy::default();
+    let mut policy = CallSettings::default();
     if is_tcp {
-        policy.at_once = threshold("~max_connections");
+        policy.at_once = threshold("~max_connections").map(clamped);
         return Some(policy);
     }
-    policy.at_once = threshold("~max_requests");
+    policy.at_once = threshold("~max_requests").map(clamped);
     let connections = threshold("~max_connections");
     let pending = limits.number_at("~max_pending_requests");
     if is_multiplexed {
         for key in ["~max_connections", "~max_pending_requests"] {
             limits.ignore_at(key, "with HTTP/2 requests share a connection, so `max_requests` limits them");
         }
-    } else if connections.unwrap_or(THRESHOLD) < policy.at_once.unwrap_or(THRESHOLD) {
+    } else if connections.unwrap_or(THRESHOLD) < policy.at_once.map_or(THRESHOLD, u64::from) {
         // Requests that wait for a connection do not count towards `max_requests`.
         policy.at_once = None;
-        policy.limit_connections(connections.unwrap_or(THRESHOLD), pending.or(Some(THRESHOLD)));
+        limit_connections(&mut policy, connections.unwrap_or(THRESHOLD), pending.or(Some(THRESHOLD)));
     } else {
         limits.ignore_at("~max_pending_requests", "`max_requests` is reached no later than `max_connections`");
     }
-    policy.retries_at_once = match limits.at("~retry_budget") {
+    let retries = match limits.at("~retry_budget") {
         Some(budget) => {
             limits.ignore_at("~max_retries", "`retry_budget` replaces it");
             let least = budget.number_at("~min_retry_concurrency").map_or(3, clamped);
@@ -126,6 +126,7 @@ fn limits(cluster: &Node, is_tcp: bool) -> Option<Policy> {
             limits.number_at("~max_retries").map(|least| RetriesAtOnce { least: clamped(least), share: Share::NEVER })
         }
     };
+    policy.retries_at_once = retries.map(Brief);
     Some(policy)
 }
 

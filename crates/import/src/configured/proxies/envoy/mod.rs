@@ -9,7 +9,8 @@ use crate::Refusal;
 use crate::declared::{Backend, Component};
 use crate::document::{Harmless, Ledger, Node};
 use crate::numbers::clamped;
-use crate::policy::{Failures, Limit, NO_TIMEOUT, Policy};
+use crate::policy::Failure::Refused;
+use crate::policy::{Balancing, Brief, CallProfile, CallSettings, Limit, NO_TIMEOUT, any_of};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 
@@ -73,7 +74,7 @@ pub(super) fn read(
         }
     }
     // Before 1.28 Envoy ejected one host whatever the greatest share was.
-    for eject in reader.backends.iter_mut().filter_map(|backend| backend.policy.eject.as_mut()) {
+    for Brief(eject) in reader.backends.iter_mut().filter_map(|backend| backend.policy.eject.as_mut()) {
         eject.always_one = eject.always_one.or(version.filter(|version| *version < [1, 28]).map(|_| true));
     }
     let ports = listeners
@@ -83,7 +84,7 @@ pub(super) fn read(
         .filter_map(|it| it.text_at("~address.socket_address.port_value"));
     let mut proxy = component("envoy", reader.backends, &Vec::from_iter(ports));
     root.text_at("node.cluster").unwrap_or("envoy").clone_into(&mut proxy.name);
-    proxy.operation.limit = limit;
+    proxy.operation.limit = limit.map(Brief);
     ledger.add(source.file, "Envoy", root, Harmless(include_str!("harmless.txt")));
     Ok(proxy)
 }
@@ -103,13 +104,13 @@ impl<'n> Reader<'n> {
 
     /// A filter for TCP or Redis names its cluster itself.
     fn tcp(&mut self, config: &'n Node) {
-        let retries = config.number_at("~max_connect_attempts").map(|attempts| attempts.saturating_sub(1));
-        let policy = Policy {
-            profile: Some("envoy"),
+        let retries = config.number_at("~max_connect_attempts").map(|attempts| clamped(attempts.saturating_sub(1)));
+        let policy = CallSettings {
+            profile: Some(CallProfile::Envoy),
             total_timeout: config.length_at("~settings.op_timeout").or(Some(NO_TIMEOUT)),
             retries,
-            retry_on: retries.and(Failures::named(&["refused"])),
-            ..Policy::default()
+            retry_on: retries.and(any_of(&[Refused])),
+            ..CallSettings::default()
         };
         self.forward(config.at("~prefix_routes.catch_all_route").unwrap_or(config), ROUTE, policy, true);
     }
@@ -129,15 +130,16 @@ impl<'n> Reader<'n> {
         let cluster = self.clusters.get(name)?;
         let upstream = self.upstreams.entry((name, false)).or_insert_with(|| clusters::read(name, cluster, false));
         let total_timeout = Some(if timeout.is_zero() { NO_TIMEOUT } else { timeout });
-        let backend =
-            upstream.backends(0, Policy { profile: Some("envoy"), total_timeout, ..Policy::default() }).pop()?;
+        let backend = upstream
+            .backends(0, CallSettings { profile: Some(CallProfile::Envoy), total_timeout, ..CallSettings::default() })
+            .pop()?;
         self.backends.push(Backend { is_filter: true, is_optional, ..backend });
         config.dismiss_at("@type");
         Some(())
     }
 
     /// Shares the weight of a route among its clusters.
-    fn forward(&mut self, action: &'n Node, weight: u64, policy: Policy, is_tcp: bool) {
+    fn forward(&mut self, action: &'n Node, weight: u64, policy: CallSettings, is_tcp: bool) {
         if self.backends.len() >= MAX_ITEMS {
             return action.ignore("the proxy has too many routes");
         }
@@ -157,12 +159,12 @@ impl<'n> Reader<'n> {
             let upstream =
                 self.upstreams.entry((name, is_tcp)).or_insert_with(|| clusters::read(name, cluster, is_tcp));
             // Without a key to hash, these balancers choose at random.
-            let is_by_key = matches!(upstream.policy.balancer, Some("ring-hash" | "maglev"));
-            let balancer = (is_by_key && action.at("~hash_policy").is_none()).then_some("random");
+            let is_by_key = upstream.policy.balancer.is_some_and(Balancing::is_by_key);
+            let balancer = (is_by_key && action.at("~hash_policy").is_none()).then_some(Balancing::Random);
             // A retry stays in its priority, and only health decides on that.
-            let retry_elsewhere = policy.retry_elsewhere.filter(|_| upstream.policy.balancer != Some("first"));
+            let retry_elsewhere = policy.retry_elsewhere.filter(|_| upstream.policy.balancer != Some(Balancing::First));
             self.backends
-                .extend(upstream.backends(weight * part / total, Policy { balancer, retry_elsewhere, ..policy }));
+                .extend(upstream.backends(weight * part / total, CallSettings { balancer, retry_elsewhere, ..policy }));
         }
     }
 }

@@ -2,7 +2,8 @@
 
 use super::{ROUTE, fraction};
 use crate::document::{Node, SHADOWED};
-use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, backoff_of_envoy};
+use crate::numbers::clamped;
+use crate::policy::{Backoff, Brief, CallProfile, CallSettings, NO_TIMEOUT, backoff_of_envoy, failures_of_envoy};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use std::rc::Rc;
@@ -98,7 +99,7 @@ pub(super) fn taken(routes: &[Rc<Node>]) -> Vec<(&Node, u64)> {
     used.filter_map(|((route, _), weight)| Some((route.at("route")?, weight))).collect()
 }
 
-pub(super) fn policy(host: &Node, action: &Node) -> Policy {
+pub(super) fn policy(host: &Node, action: &Node) -> CallSettings {
     // A route's own policy replaces that of its host as a whole.
     let retry = action.at("~retry_policy").or_else(|| host.at("~retry_policy"));
     let timeout = retry.and_then(|retry| retry.length_at("~per_try_timeout")).filter(|timeout| !timeout.is_zero());
@@ -107,10 +108,15 @@ pub(super) fn policy(host: &Node, action: &Node) -> Policy {
     let stream = action.length_at("~max_stream_duration.max_stream_duration").filter(|stream| !stream.is_zero());
     let total = stream.map(|stream| stream.min(total.unwrap_or(TIMEOUT))).or(total);
     let total_timeout = total.or(timeout.map(|_| TIMEOUT));
-    Policy { profile: Some("envoy"), timeout, total_timeout, ..retry.and_then(retries).unwrap_or_default() }
+    CallSettings {
+        profile: Some(CallProfile::Envoy),
+        timeout,
+        total_timeout,
+        ..retry.and_then(retries).unwrap_or_default()
+    }
 }
 
-fn retries(retry: &Node) -> Option<Policy> {
+fn retries(retry: &Node) -> Option<CallSettings> {
     let mut conditions = Vec::from_iter(retry.text_at("~retry_on"));
     if conditions.iter().any(|names| names.contains("retriable-status-codes")) {
         let codes = retry.items_at("~retriable_status_codes").iter();
@@ -118,7 +124,7 @@ fn retries(retry: &Node) -> Option<Policy> {
     } else {
         retry.ignore_at("~retriable_status_codes", "`retry_on` does not name `retriable-status-codes`");
     }
-    let Some(retry_on) = Failures::of_envoy(&conditions.join(","), None) else {
+    let Some(retry_on) = failures_of_envoy(&conditions.join(","), None) else {
         retry.ignore_at("~retry_on", "it names no failure that is simulated");
         retry.ignore_at("~num_retries", "nothing is retried without a failure in `retry_on`");
         return None;
@@ -127,14 +133,13 @@ fn retries(retry: &Node) -> Option<Policy> {
         |predicate: &&Rc<Node>| predicate.text_at("name").is_some_and(|name| name.ends_with("previous_hosts"));
     let elsewhere = retry.items_at("~retry_host_predicate").iter().find(avoids_hosts);
     let backoff = retry.length_at("~retry_back_off.base_interval").map(backoff_of_envoy);
-    Some(Policy {
-        retries: retry.number_at("~num_retries").or(Some(1)),
+    Some(CallSettings {
+        retries: Some(retry.number_at("~num_retries").map_or(1, clamped)),
         retry_on: Some(retry_on),
         retry_elsewhere: elsewhere.map(|_| true),
-        backoff: backoff.map(|waits| Backoff {
-            most: retry.length_at("~retry_back_off.max_interval").unwrap_or(waits.most),
-            ..waits
+        backoff: backoff.map(|Brief(waits)| {
+            Brief(Backoff { most: retry.length_at("~retry_back_off.max_interval").unwrap_or(waits.most), ..waits })
         }),
-        ..Policy::default()
+        ..CallSettings::default()
     })
 }

@@ -6,7 +6,10 @@ use super::{Section, Settings};
 use crate::document::Node;
 use crate::numbers::clamped;
 use crate::operation::{CONNECTS_ONLY, Probe};
-use crate::policy::{Backoff, Failures, NO_TIMEOUT, Policy, Pool};
+use crate::policy::Failure::{Refused, Reset, Timeout};
+use crate::policy::{
+    Backoff, Balancing, Brief, CallSettings, Failure, NO_TIMEOUT, Pool, any_of, failures_of_status, limit_connections,
+};
 use faultlab_architecture::profile::ProbeProfile;
 use faultlab_core::engine::Span;
 
@@ -39,12 +42,12 @@ pub(super) fn read(name: &str, section: &Section, is_random: bool, replicas: Rep
     let active: Vec<&Settings> = active.map(|(_, options)| options).collect();
     // Only round robin is simulated with weights, and it gives the servers the same shares.
     let is_even = servers.iter().filter(|server| server.priority == 0).all(|server| server.weight == servers[0].weight);
-    let default = (is_random && is_even && active.len() > 1).then_some("least-of-two");
-    let policy = Policy {
+    let default = (is_random && is_even && active.len() > 1).then_some(Balancing::LeastOfTwo);
+    let policy = CallSettings {
         timeout: settings.time("timeout-server").or(Some(NO_TIMEOUT)),
         balancer: settings.get("balance").and_then(|balance| balance.parsed(balancer)).unwrap_or(default),
         slow_start,
-        ..retries(settings, active.len()).or(limits(settings, &active).unwrap_or_default())
+        ..retries(settings, active.len()).or(&limits(settings, &active).unwrap_or_default())
     };
     let mut upstream = Upstream::new(name, servers, policy, probe);
     upstream.image = store.unwrap_or_default();
@@ -119,14 +122,14 @@ fn slots(range: &str) -> Option<usize> {
 }
 
 /// Round robin needs no name.
-fn balancer(algorithm: &str) -> Option<Option<&'static str>> {
+fn balancer(algorithm: &str) -> Option<Option<Balancing>> {
     Some(match algorithm.split([' ', '(']).next()? {
         "roundrobin" | "static-rr" => None,
-        "leastconn" => Some("least"),
-        "first" => Some("first"),
-        "random" if algorithm == "random(1)" => Some("random"),
-        "random" => Some("least-of-two"),
-        "source" | "uri" | "url_param" | "hdr" | "hash" | "rdp-cookie" => Some("ring-hash"),
+        "leastconn" => Some(Balancing::Least),
+        "first" => Some(Balancing::First),
+        "random" if algorithm == "random(1)" => Some(Balancing::Random),
+        "random" => Some(Balancing::LeastOfTwo),
+        "source" | "uri" | "url_param" | "hdr" | "hash" | "rdp-cookie" => Some(Balancing::RingHash),
         _ => return None,
     })
 }
@@ -152,25 +155,28 @@ fn probe(settings: &Settings, server: &Settings) -> Option<Probe> {
 }
 
 /// Requests wait in a queue when all servers have reached their `maxconn`.
-fn limits(settings: &Settings, servers: &[&Settings]) -> Option<Policy> {
+fn limits(settings: &Settings, servers: &[&Settings]) -> Option<CallSettings> {
     let Some(limits) = limits_of(servers.iter().map(|server| server.get("maxconn"))) else {
         let stated = servers.iter().filter_map(|server| server.get("maxconn")).filter(|max| max.peek() != Some("0"));
         stated.for_each(|limit| limit.ignore("a server without a limit takes the other requests"));
         return None;
     };
-    let mut policy = Policy { at_once_each: limit_of_each(&limits), ..Policy::default() };
-    policy.limit_connections(limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add)?, None);
+    let mut policy = CallSettings { at_once_each: limit_of_each(&limits), ..CallSettings::default() };
+    limit_connections(&mut policy, limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add)?, None);
     let wait = settings.time("timeout-queue").or_else(|| settings.time("timeout-connect"));
-    Some(Policy { pool: policy.pool.map(|pool| Pool { wait: wait.unwrap_or(pool.wait), ..pool }), ..policy })
+    Some(CallSettings {
+        pool: policy.pool.map(|Brief(pool)| Brief(Pool { wait: wait.unwrap_or(pool.wait), ..pool })),
+        ..policy
+    })
 }
 
-fn retries(settings: &Settings, servers: usize) -> Policy {
+fn retries(settings: &Settings, servers: usize) -> CallSettings {
     let mut kinds =
-        settings.get("retry-on").and_then(|conditions| conditions.parsed(failures)).unwrap_or(vec!["refused"]);
+        settings.get("retry-on").and_then(|conditions| conditions.parsed(failures)).unwrap_or(vec![Refused]);
     // Without HTTP it has no request to send again.
-    kinds.retain(|kind| *kind == "refused" || speaks_http(settings));
-    let once = Policy { retries: Some(0), ..Policy::default() };
-    let Some(retry_on) = Failures::named(&kinds) else { return once };
+    kinds.retain(|kind| *kind == Refused || speaks_http(settings));
+    let once = CallSettings { retries: Some(0), ..CallSettings::default() };
+    let Some(retry_on) = any_of(&kinds) else { return once };
     let is_redispatched = servers > 1 && redispatches(settings);
     settings
         .get("timeout-connect")
@@ -184,13 +190,13 @@ fn retries(settings: &Settings, servers: usize) -> Policy {
     }
     // HAProxy pauses only before it connects to the same server again.
     let pause = settings.time("timeout-connect").unwrap_or(NO_TIMEOUT).min(Span::from_secs(1));
-    let pauses = !is_redispatched && kinds == ["refused"];
-    Policy {
-        retries: settings.number("retries").or(Some(3)),
+    let pauses = !is_redispatched && kinds == [Refused];
+    CallSettings {
+        retries: Some(settings.number("retries").map_or(3, clamped)),
         retry_on: Some(retry_on),
         retry_elsewhere: is_redispatched.then_some(true),
-        backoff: pauses.then_some(Backoff { first: pause, most: pause, ..Backoff::default() }),
-        ..Policy::default()
+        backoff: pauses.then_some(Brief(Backoff { first: pause, most: pause, ..Backoff::default() })),
+        ..CallSettings::default()
     }
 }
 
@@ -199,7 +205,7 @@ fn redispatches(settings: &Settings) -> bool {
     let Some(option) = settings.get("option-redispatch").filter(|option| option.text() != Some("0")) else {
         return false;
     };
-    let is_hashed = settings.text("balance").and_then(balancer) == Some(Some("ring-hash"));
+    let is_hashed = settings.text("balance").and_then(balancer) == Some(Some(Balancing::RingHash));
     if is_hashed && !settings.get("hash-type").and_then(Node::peek).is_some_and(|it| it.starts_with("consistent")) {
         option.ignore("without `hash-type consistent` the hash leads to the same server again");
         return false;
@@ -211,16 +217,16 @@ fn redispatches(settings: &Settings) -> bool {
 }
 
 /// The kinds of failures that a `retry-on` names.
-fn failures(conditions: &str) -> Option<Vec<&'static str>> {
+fn failures(conditions: &str) -> Option<Vec<Failure>> {
     let mut kinds = Vec::new();
     for condition in conditions.split(' ') {
         match condition {
-            "conn-failure" => kinds.push("refused"),
-            "empty-response" => kinds.push("reset"),
-            "response-timeout" => kinds.push("timeout"),
-            "all-retryable-errors" => kinds.extend(["refused", "reset", "timeout", "overloaded", "error"]),
+            "conn-failure" => kinds.push(Refused),
+            "empty-response" => kinds.push(Reset),
+            "response-timeout" => kinds.push(Timeout),
+            "all-retryable-errors" => kinds.extend(Failure::ALL),
             "none" | "junk-response" | "0rtt-rejected" => {}
-            status if status.parse::<u16>().is_ok() => kinds.extend(Failures::of_status(status)),
+            status if status.parse::<u16>().is_ok() => kinds.extend(failures_of_status(status)),
             _ => return None,
         }
     }

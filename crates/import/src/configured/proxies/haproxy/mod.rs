@@ -8,7 +8,8 @@ use super::{MAX_ITEMS, Replicas, Source, Version, all, component};
 use crate::Refusal;
 use crate::declared::Component;
 use crate::document::{Field, Harmless, Ledger, Node, SHADOWED};
-use crate::policy::Policy;
+use crate::numbers::clamped;
+use crate::policy::{Balancing, CallSettings};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 
@@ -148,9 +149,10 @@ fn proxy(sections: &[(&str, Section)], version: Option<Version>, replicas: Repli
                     let upstream =
                         upstreams.entry(name).or_insert_with(|| backends::read(name, backend, is_random, replicas));
                     servers += upstream.servers as usize;
-                    routes.extend(
-                        upstream.backends(weight, Policy { at_once: limit.map(|(max, _)| max), ..Policy::default() }),
-                    );
+                    routes.extend(upstream.backends(
+                        weight,
+                        CallSettings { at_once: limit.map(|(max, _)| clamped(max)), ..CallSettings::default() },
+                    ));
                 }
             }
         }
@@ -163,7 +165,7 @@ fn proxy(sections: &[(&str, Section)], version: Option<Version>, replicas: Repli
     let binds = of_kinds(&["frontend", "listen"]).flat_map(|frontend| all(frontend.node, "bind"));
     let mut proxy =
         component("haproxy", routes, &Vec::from_iter(binds.filter_map(|bind| bind.peek()?.split(' ').next())));
-    let mut random = upstreams.iter().filter(|(_, upstream)| upstream.policy.balancer == Some("least-of-two"));
+    let mut random = upstreams.iter().filter(|(_, upstream)| upstream.policy.balancer == Some(Balancing::LeastOfTwo));
     let is_guess = version.is_none() && random.any(|(name, _)| named[name].settings.get("balance").is_none());
     proxy.notes.extend(is_guess.then(|| NO_VERSION.to_owned()));
     proxy

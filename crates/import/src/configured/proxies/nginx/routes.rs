@@ -8,7 +8,8 @@ use crate::declared::{Backend, Component};
 use crate::document::Node;
 use crate::names::file_name;
 use crate::numbers::clamped;
-use crate::policy::{Failures, Limit, Policy};
+use crate::policy::Failure::{Refused, Timeout};
+use crate::policy::{Brief, CallSettings, Limit, any_of, counted_by_nginx, failures_of_nginx};
 use faultlab_architecture::calls::LimitKind;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
@@ -173,9 +174,9 @@ impl<'n> Reader<'n> {
         upstream.is_tcp = is_stream;
         let (zone, limit) = self.limit().unzip();
         self.zones.push(zone);
-        let mut policy = Policy { limit, ..self.policy(module, is_stream, upstream.servers) };
+        let mut policy = CallSettings { limit: limit.map(Brief), ..self.policy(module, is_stream, upstream.servers) };
         let retried = policy.retry_on.filter(|_| policy.retries > Some(0));
-        policy.eject_on = upstream.policy.eject.map(|_| Failures::counted_by_nginx(retried));
+        policy.eject_on = upstream.policy.eject.map(|_| counted_by_nginx(retried));
         self.backends.extend(upstream.backends(ROUTE, policy));
     }
 
@@ -202,30 +203,30 @@ impl<'n> Reader<'n> {
         result
     }
 
-    fn policy(&self, module: &str, is_stream: bool, servers: u64) -> Policy {
+    fn policy(&self, module: &str, is_stream: bool, servers: u64) -> CallSettings {
         let setting = |name: &str| self.every(&format!("{module}_{name}")).next();
         let (name, default) = if is_stream { ("timeout", 600) } else { ("read_timeout", 60) };
         let timeout = setting(name).and_then(time).unwrap_or(Span::from_secs(default));
-        let once = Policy { timeout: Some(timeout), ..Policy::default() };
+        let once = CallSettings { timeout: Some(timeout), ..CallSettings::default() };
         if servers == 1 {
             setting("next_upstream").inspect(|node| node.ignore("the upstream has no second server to try"));
             return once;
         }
         let default = if is_stream { "on" } else { "error timeout" };
-        let conditions = setting("next_upstream").and_then(|node| node.parsed(Failures::of_nginx));
-        let mut kinds = conditions.or(Failures::of_nginx(default)).unwrap_or_default();
+        let conditions = setting("next_upstream").and_then(|node| node.parsed(failures_of_nginx));
+        let mut kinds = conditions.or(failures_of_nginx(default)).unwrap_or_default();
         // This bounds when the last attempt begins, and cuts none short.
         let window = setting("next_upstream_timeout").and_then(time).filter(|window| !window.is_zero());
-        kinds.retain(|kind| *kind != "timeout" || window.is_none_or(|window| window > timeout));
-        let Some(retry_on) = Failures::named(&kinds) else { return Policy { retries: Some(0), ..once } };
-        if window.is_some_and(|window| window < timeout) && kinds != ["refused"] {
+        kinds.retain(|kind| *kind != Timeout || window.is_none_or(|window| window > timeout));
+        let Some(retry_on) = any_of(&kinds) else { return CallSettings { retries: Some(0), ..once } };
+        if window.is_some_and(|window| window < timeout) && kinds != [Refused] {
             setting("next_upstream_timeout")
                 .inspect(|node| node.ignore("an error that comes later is still retried here"));
         }
         let tries = setting("next_upstream_tries").and_then(Node::number).filter(|tries| *tries > 0);
-        Policy {
+        CallSettings {
             total_timeout: window.map(|window| timeout.times(window.as_nanos().div_ceil(timeout.as_nanos().max(1)))),
-            retries: Some(tries.unwrap_or(servers).min(servers) - 1),
+            retries: Some(clamped(tries.unwrap_or(servers).min(servers) - 1)),
             retry_on: Some(retry_on),
             retry_elsewhere: Some(true),
             ..once

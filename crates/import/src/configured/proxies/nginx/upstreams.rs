@@ -5,7 +5,7 @@ use super::super::{Replicas, all};
 use super::syntax::time;
 use crate::document::Node;
 use crate::numbers::{clamped, percent};
-use crate::policy::{Ejection, Policy};
+use crate::policy::{Balancing, Brief, CallSettings, Ejection};
 use faultlab_core::engine::Span;
 
 pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
@@ -36,13 +36,15 @@ pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
     if let Some((_, limit)) = limits.iter().max_by_key(|(max, _)| *max).filter(|_| block.get("zone").is_none()) {
         limit.ignore("without a `zone` each worker process has this limit, and here there is one");
     }
-    let policy = Policy {
+    let policy = CallSettings {
         balancer: balancer(block),
-        at_once: limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add),
+        at_once: limits.iter().map(|(limit, _)| clamped(*limit)).reduce(u32::saturating_add),
         at_once_each: limit_of_each(&limits),
         // nginx never leaves out an only server. One that is `down` counts as a second.
-        eject: (servers.len() > 1 || all(block, "server").nth(1).is_some()).then(|| ejection(&servers)).flatten(),
-        ..Policy::default()
+        eject: (servers.len() > 1 || all(block, "server").nth(1).is_some())
+            .then(|| ejection(&servers).map(Brief))
+            .flatten(),
+        ..CallSettings::default()
     };
     Upstream::new(name, servers, policy, None)
 }
@@ -57,8 +59,8 @@ pub(super) fn of_address(source: &Node, address: &str, addresses: Replicas, is_r
     let has_tls = source.peek().is_some_and(|target| target.starts_with("https:") || target.starts_with("grpcs:"));
     let port = (!address.contains([':', '$'])).then_some(if has_tls { "443" } else { "80" });
     let servers: Vec<Server> = resolved(Server { source, address, port, weight: 1, priority: 0 }, addresses).collect();
-    let eject = (servers.len() > 1 && !is_resolved_anew).then(|| ejection(&servers)).flatten();
-    Upstream::new(&name, servers, Policy { eject, ..Policy::default() }, None)
+    let eject = (servers.len() > 1 && !is_resolved_anew).then(|| ejection(&servers).map(Brief)).flatten();
+    Upstream::new(&name, servers, CallSettings { eject, ..CallSettings::default() }, None)
 }
 
 /// Each address of a host is a server of its own.
@@ -67,8 +69,9 @@ fn resolved<'n>(server: Server<'n>, addresses: Replicas) -> impl Iterator<Item =
     std::iter::repeat_n(server, count as usize)
 }
 
-fn balancer(block: &Node) -> Option<&'static str> {
-    let random = block.text_at("random").map(|method| if method.is_empty() { "random" } else { "least-of-two" });
+fn balancer(block: &Node) -> Option<Balancing> {
+    let random =
+        block.text_at("random").map(|method| if method.is_empty() { Balancing::Random } else { Balancing::LeastOfTwo });
     let key = block.at("hash").and_then(Node::peek).map(|hash| hash.trim_end_matches(" consistent"));
     if key.is_some_and(|key| !key.contains('$') || matches!(key, "$host" | "$http_host" | "$server_name" | "$scheme")) {
         block.ignore_at(
@@ -76,8 +79,8 @@ fn balancer(block: &Node) -> Option<&'static str> {
             "its key has few values, so nginx may use one server; here requests spread by their keys",
         );
     }
-    let hash = block.text_at("hash").or(block.text_at("ip_hash")).map(|_| "ring-hash");
-    block.text_at("least_conn").map(|_| "least").or(hash).or(random)
+    let hash = block.text_at("hash").or(block.text_at("ip_hash")).map(|_| Balancing::RingHash);
+    block.text_at("least_conn").map(|_| Balancing::Least).or(hash).or(random)
 }
 
 fn ejection(servers: &[Server]) -> Option<Ejection> {

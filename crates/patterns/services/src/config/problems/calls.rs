@@ -1,6 +1,6 @@
 //! Settings of calls that contradict each other or the network.
 
-use super::super::calls::{Balancing, Breaker, CallSettings, Stage};
+use super::super::calls::{Balancing, Breaker, CallSettings, Failures, Stage};
 use super::super::{Config, Load, Service, service_in};
 use super::Found;
 use super::resources::limit_problem;
@@ -109,7 +109,7 @@ fn keys(settings: &CallSettings) -> serde_json::Map<String, serde_json::Value> {
 
 /// The calls of clients and of all services: where each stands in the file, and what it says itself.
 fn places(config: &Config, load: &Load) -> Vec<(Vec<String>, CallSettings)> {
-    let mut places = vec![(vec!["workload".to_owned(), "call".to_owned()], load.call.clone())];
+    let mut places = vec![(vec!["workload".to_owned(), "call".to_owned()], load.call)];
     let mut add = |table: &[&str], stages: &[Stage]| {
         for (index, stage) in stages.iter().enumerate() {
             for (inner, call) in stage.calls().enumerate() {
@@ -153,7 +153,7 @@ fn contradictions(written: &CallSettings, all: &CallSettings, latency: Span) -> 
         let message = format!("a second instance would be asked after {hedge}, but the call ends after {timeout}");
         wrong.push(("hedge", message, "choose a `hedge` that is shorter than the `timeout`"));
     }
-    if all.retry_on.as_ref().is_some_and(Vec::is_empty) {
+    if all.retry_on.is_some_and(Failures::is_empty) {
         let help = "name kinds such as [\"refused\", \"reset\"], or set retries = 0";
         wrong.push(("retry_on", "`retry_on` is empty, so nothing is retried".into(), help));
     }
@@ -169,7 +169,7 @@ fn contradictions(written: &CallSettings, all: &CallSettings, latency: Span) -> 
     if all.eject.is_some_and(|eject| eject.0.every.is_some_and(Span::is_zero)) {
         wrong.push(("eject", "`every` is 0s".into(), "choose an interval such as \"10s\", or leave `every` out"));
     }
-    if all.eject_on.as_ref().is_some_and(Vec::is_empty) {
+    if all.eject_on.is_some_and(Failures::is_empty) {
         let help = "name kinds such as [\"refused\", \"timeout\"], or leave `eject` out";
         wrong.push(("eject_on", "`eject_on` is empty, so no instance is left out".into(), help));
     }
