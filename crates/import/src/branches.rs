@@ -6,7 +6,7 @@
 use super::graph::{ALWAYS, Call, Endpoint, Graph, Target, Way, Work};
 use super::names::{distinct, valid};
 use super::policy::{CallProfile, CallSettings};
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// The most endpoints that several choices of one service are multiplied to.
 const MAX_COMBINATIONS: usize = 64;
@@ -30,8 +30,7 @@ impl Branches {
 /// Adds the endpoints. Calls still name the targets that were split.
 pub(super) fn split(graph: &mut Graph) -> Branches {
     // A queue has a single consumer, so it cannot choose.
-    let calls = graph.services.iter().flat_map(|service| service.calls());
-    let consumers: OrderedSet<Target> = calls.filter(|call| call.way == Way::Queued).map(|call| call.to).collect();
+    let consumers = graph.consumers();
     let mut branches = Branches::default();
     for place in 0..graph.services.len() {
         for endpoint in std::iter::once(None).chain((0..graph.services[place].endpoints.len()).map(Some)) {

@@ -1,15 +1,13 @@
 //! The graph that every notation becomes, before it is written as a scenario.
 
-use super::concise::value;
 use super::declared::Rank;
 use super::numbers::listing;
 use super::operation::Operation;
 use super::policy::Failure::{Error, Refused, Reset, Timeout};
 use super::policy::{Balancing, Brief, CallProfile, CallSettings, Limit, any_of};
 use super::{Ignored, Recorded};
+use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
-use faultlab_core::engine::{Span, SpanRange};
-use faultlab_scenario::Latency;
 use serde::Serialize;
 
 /// How many calls of one kind are made in a row. More are made at once, since each in a row takes a line of the scenario.
@@ -141,17 +139,6 @@ pub(super) enum Takes {
 }
 
 impl Takes {
-    pub(super) fn latency(self) -> Latency {
-        match self.quantiles() {
-            // A long tail can only be read. Its median must be above zero.
-            (median, p99) if median < p99 => {
-                let tail = Self::LongTail { median: median.max(Span::from_nanos(1)), p99 };
-                value(tail).try_into().expect("the median is above zero, and at most the p99")
-            }
-            (median, _) => SpanRange::exactly(median).into(),
-        }
-    }
-
     /// That of a service that says nothing.
     pub(super) const DEFAULT: Self = Self::Always(Span::from_millis(1));
 
@@ -315,7 +302,7 @@ impl Graph {
         };
         let stages = vec![routes.into_iter().map(call).collect()];
         let note = "Stands for all ways by which clients come in, because these differ in timeouts or retries. Its two instances are a guess.";
-        self.clients = CallSettings { timeout: Some(super::policy::NO_TIMEOUT), ..CallSettings::default() };
+        self.clients = CallSettings { timeout: Some(super::policy::NO_TIMEOUT), ..Default::default() };
         self.asked.insert(Target::service(self.services.len()), 1);
         self.services.push(Service {
             name: "ingress".to_owned(),
@@ -415,6 +402,19 @@ impl Graph {
             }
         }
         (0..called.len()).filter(|place| !called[*place]).collect()
+    }
+
+    /// The services that the requests of clients reach.
+    pub(super) fn reached(&self) -> OrderedSet<usize> {
+        let mut reached = OrderedSet::new();
+        self.reach(self.asked.keys().map(|target| target.service).collect(), &mut reached);
+        reached
+    }
+
+    /// The services and endpoints that get messages from a queue.
+    pub(super) fn consumers(&self) -> OrderedSet<Target> {
+        let calls = self.services.iter().flat_map(Service::calls);
+        calls.filter(|call| call.way == Way::Queued).map(|call| call.to).collect()
     }
 
     /// Adds these services to a set, and all that they call, directly or through others.

@@ -62,11 +62,6 @@ pub(super) fn names(graph: &Graph, sizes: &Sizes) -> Vec<Guessed> {
 /// reach only by calls that names suggest, and the calls that rest on names or on the order of starts.
 pub(super) fn unconfirmed<'g>(graph: &Graph, queues: impl Iterator<Item = &'g String>) -> Vec<String> {
     let rank = |from: usize, call: &Call| graph.weak_calls.get(&(from, call.to.service)).copied();
-    let reached = |graph: &Graph| {
-        let mut reached = OrderedSet::new();
-        graph.reach(graph.asked.keys().map(|target| target.service).collect(), &mut reached);
-        reached
-    };
     let mut stated = graph.clone();
     let mut calls = OrderedSet::new();
     for (from, service) in stated.services.iter_mut().enumerate() {
@@ -74,7 +69,7 @@ pub(super) fn unconfirmed<'g>(graph: &Graph, queues: impl Iterator<Item = &'g St
         calls.extend(weak.map(|call| format!("{} -> {}", service.name, graph.services[call.to.service].name)));
         service.work.stages.iter_mut().for_each(|stage| stage.retain(|call| rank(from, call) != Some(Rank::Name)));
     }
-    let guessed: OrderedSet<usize> = reached(graph).difference(&reached(&stated)).copied().collect();
+    let guessed: OrderedSet<usize> = graph.reached().difference(&stated.reached()).copied().collect();
     let services =
         graph.services.iter().enumerate().filter(|(place, it)| it.known_as.is_empty() || guessed.contains(place));
     queues.cloned().chain(services.map(|(_, service)| service.name.clone())).chain(calls).collect()

@@ -251,18 +251,13 @@ fn name_long_requests(graph: &mut Graph) {
 
 /// Leaves out what would close a cycle of calls, and says so.
 fn leave_out_cycles(graph: &mut Graph) {
-    let reached = |graph: &Graph| {
-        let mut reached = OrderedSet::new();
-        graph.reach(graph.asked.keys().map(|target| target.service).collect(), &mut reached);
-        reached
-    };
-    let before = reached(graph);
+    let before = graph.reached();
     let mut cut: OrderedMap<usize, Vec<String>> = OrderedMap::new();
     for (from, to) in cycles::cut(graph) {
         let called = if from == to { "itself".to_owned() } else { graph.services[to].name.clone() };
         cut.entry(from).or_default().push(called);
     }
-    for place in before.difference(&reached(graph)) {
+    for place in before.difference(&graph.reached()) {
         graph.services[*place].notes.push("No request reaches it, because a call in a cycle is left out.".to_owned());
     }
     for (from, called) in cut {

@@ -1,6 +1,7 @@
 //! From the graph of facts to the typed settings of a scenario.
 
 use super::branches::{self, Branches};
+use super::concise::value;
 use super::declared::is_broker;
 use super::graph::{ALWAYS, Call, Failover, Graph, Service, Takes, Target, Way, Work};
 use super::guesses;
@@ -12,7 +13,8 @@ use faultlab_architecture::calls::{self, Stage};
 use faultlab_architecture::{self as architecture, Config, Database, Endpoint, Guessed, Load, MessageQueue};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::printable::printable;
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Share, Span, SpanRange};
+use faultlab_scenario::Latency;
 use std::collections::BTreeMap;
 
 /// A graph without cycles, with all that calls go to.
@@ -46,7 +48,7 @@ impl<'s> Model<'s> {
         Config {
             services: services.collect(),
             queues: self.queues.iter().map(|(consumer, name)| (name.clone(), queue(*consumer))).collect(),
-            calls: CallSettings { profile: graph.mesh, timeout, ..CallSettings::default() },
+            calls: CallSettings { profile: graph.mesh, timeout, ..Default::default() },
             guessed: self.guessed.clone(),
             unconfirmed: guesses::unconfirmed(graph, self.queues.values()),
             ..Config::default()
@@ -111,7 +113,7 @@ impl<'s> Model<'s> {
             [first, _, ..] if first.way == Way::OneOf => Stage(vec![Brief(self.one_of(calls))]),
             calls => Stage(calls.iter().map(|call| Brief(self.call(call))).collect()),
         };
-        let [time, wait] = times(work, computing).map(|takes| takes.map(Takes::latency));
+        let [time, wait] = times(work, computing).map(|takes| takes.map(latency));
         let errors = (work.errors > 0).then(|| share(work.errors));
         Endpoint { time, wait, errors, calls: work.stages.iter().map(stage).collect(), ..Endpoint::default() }
     }
@@ -169,8 +171,7 @@ impl<'s> Model<'s> {
 
 /// A queue for each service or endpoint that gets messages.
 fn queues(graph: &Graph) -> OrderedMap<Target, String> {
-    let calls = graph.services.iter().flat_map(Service::calls);
-    let consumers: OrderedSet<Target> = calls.filter(|call| call.way == Way::Queued).map(|call| call.to).collect();
+    let consumers = graph.consumers();
     let wanted = consumers.iter().map(|consumer| format!("{}-queue", graph.services[consumer.service].name));
     let names = distinct(graph.services.iter().map(|service| service.name.clone()).chain(wanted));
     consumers.iter().copied().zip(names.into_iter().skip(graph.services.len())).collect()
@@ -194,6 +195,16 @@ fn times(work: &Work, computing: Option<f64>) -> [Option<Takes>; 2] {
     let lasts = (median.as_nanos() as f64 * part) as u64;
     let rest = |whole: Span| length(whole.as_nanos().saturating_sub(lasts));
     [Some(Takes::Always(length(lasts))), Some(Takes::LongTail { median: rest(median), p99: rest(p99) })]
+}
+
+fn latency(takes: Takes) -> Latency {
+    let (median, p99) = takes.quantiles();
+    if median >= p99 {
+        return SpanRange::exactly(median).into();
+    }
+    // `Latency` has no constructor for a long tail, so it reads one.
+    let tail = Takes::LongTail { median: median.max(Span::from_nanos(1)), p99 };
+    value(tail).try_into().expect("the median is above zero, and at most the p99")
 }
 
 fn share(parts: u64) -> Share {

@@ -126,7 +126,7 @@ impl Inventory {
             self.mesh = None;
         }
         // Clients that come through a load balancer or another product's gateway have no sidecar either.
-        let plain = CallSettings { retries: Some(0), balancer: Some(Balancing::RoundRobin), ..CallSettings::default() };
+        let plain = CallSettings { retries: Some(0), balancer: Some(Balancing::RoundRobin), ..Default::default() };
         for entry in self.entries.iter_mut().filter(|entry| self.mesh.is_some() && entry.policy.profile.is_none()) {
             entry.policy = entry.policy.or(&plain);
         }

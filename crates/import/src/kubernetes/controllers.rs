@@ -77,7 +77,7 @@ pub(super) fn pass_through(
     }
     controller.is_proxy = !controller.backends.is_empty();
     if controller.is_proxy {
-        let policy = CallSettings { timeout: Some(NO_TIMEOUT), ..CallSettings::default() };
+        let policy = CallSettings { timeout: Some(NO_TIMEOUT), ..Default::default() };
         entries.extend((!entries.iter().any(leads_here)).then(|| Entry::to(controller.name.clone(), policy)));
     } else {
         controller.facts.push(Fact::absent("a controller whose Ingresses or routes lead to none of these services"));

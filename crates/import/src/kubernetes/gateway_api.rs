@@ -142,7 +142,7 @@ fn policy(rule: &Node, is_istio: bool) -> CallSettings {
     let timeouts = CallSettings {
         total_timeout: timeout("timeouts.request"),
         timeout: timeout("timeouts.backendRequest"),
-        ..CallSettings::default()
+        ..Default::default()
     };
     let Some(retry) = rule.at("retry") else { return timeouts };
     // Answers are retried only if their code is listed. Of the failures of a connection, Istio retries only that to open it.

@@ -130,7 +130,7 @@ pub(super) fn maps_of_controllers(manifests: &Manifests) -> Vec<&Object> {
 fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool) -> Option<CallSettings> {
     let annotations = ingress.node.at("metadata.annotations").map_or(&[][..], Node::entries);
     if class == ISTIO {
-        return Some(CallSettings { profile: Some(CallProfile::Istio), ..CallSettings::default() });
+        return Some(CallSettings { profile: Some(CallProfile::Istio), ..Default::default() });
     }
     let has_annotations = annotations.iter().any(|(key, _)| key.starts_with("nginx.ingress."));
     let is_of_f5 = is_of_f5 || !has_annotations && annotations.iter().any(|(key, _)| key.starts_with("nginx.org/"));
@@ -172,7 +172,7 @@ fn policy(ingress: &Object, class: &str, defaults: Option<&Node>, is_of_f5: bool
         retries: Some(retry_on.map_or(0, |_| tries.filter(|tries| *tries > 0).map_or(3, clamped) - 1)),
         retry_on,
         balancer: (balancer == Some("ewma")).then_some(Balancing::PeakEwma),
-        ..CallSettings::default()
+        ..Default::default()
     })
 }
 

@@ -113,10 +113,8 @@ fn route(object: &Object, mut to: Vec<(String, u64)>, policy: CallSettings) -> R
 }
 
 fn of_profile(route: &Node, budget: Option<&Node>) -> CallSettings {
-    let timeout = CallSettings {
-        total_timeout: route.length_at("timeout").filter(|it| !it.is_zero()),
-        ..CallSettings::default()
-    };
+    let timeout =
+        CallSettings { total_timeout: route.length_at("timeout").filter(|it| !it.is_zero()), ..Default::default() };
     if route.flag_at("isRetryable") != Some(true) {
         return timeout;
     }
@@ -200,7 +198,7 @@ fn retries(owner: &Node, protocol: &str) -> Option<CallSettings> {
         retries: annotation(owner, "retry.linkerd.io/limit").and_then(|limit| limit.number()).map(clamped).max(Some(1)),
         backoff: Some(backoff_of_envoy(Span::from_millis(25))),
         budget: Some(Brief(retry_budget(100, NO_BUDGET))),
-        ..CallSettings::default()
+        ..Default::default()
     })
 }
 

@@ -366,7 +366,7 @@ fn of_calls(file: &Subject, target: &Target, settings: &CallSettings) -> Vec<Str
 /// The same for the calls that services and their endpoints make. Each line names its call, so that several cures can be pasted.
 fn in_services(file: &Subject, service: &str, settings: &Call) -> Vec<String> {
     let settings = Value::try_from(settings).expect("a call is a table");
-    file.keyed_calls(service).into_iter().map(|(key, _)| line((key, *settings))).collect()
+    file.keyed_calls(service).into_iter().map(|(key, _)| line((key, settings.clone()))).collect()
 }
 
 /// The calls to a target, each with the name of its caller; none if it is a zone or a machine.

@@ -44,7 +44,7 @@ impl Clients<'_> {
             let name = upstream.text_at("~Name");
             let Some(http) = upstream.at("~Http") else { return self.rpc(name, upstream.at("~Grpc")?) };
             let timeout = timeout(http).unwrap_or(HTTP_TIMEOUT).min(self.deadline);
-            let policy = CallSettings { timeout: Some(timeout), ..CallSettings::default() };
+            let policy = CallSettings { timeout: Some(timeout), ..Default::default() };
             Some(Backend { policy, ..server(&self.address(http.at("~Target")?)?, name) })
         };
         root.items_at("~Upstreams").iter().filter_map(|upstream| backend(upstream)).collect()
@@ -111,7 +111,7 @@ impl Clients<'_> {
             profile: Some(CallProfile::GoZero),
             timeout: if is_on(node, "Timeout") { timeout(node) } else { Some(NO_TIMEOUT) },
             balancer: node.at("~BalancerName").and_then(|name| name.parsed(balancer)),
-            ..CallSettings::default()
+            ..Default::default()
         };
         if !is_on(node, "Breaker") {
             policy.profile = Some(CallProfile::GrpcGo);
@@ -172,7 +172,7 @@ impl Clients<'_> {
             node.ignore("of the timeouts and pool sizes among its options, only `readTimeout` is read");
         }
         let timeout = timeout.filter(|time| !time.is_zero()).unwrap_or(NO_TIMEOUT);
-        let policy = CallSettings { timeout: Some(timeout.min(self.deadline)), ..CallSettings::default() };
+        let policy = CallSettings { timeout: Some(timeout.min(self.deadline)), ..Default::default() };
         let pool = Pool { size: 64, wait: self.deadline, lifetime: Some(Span::from_secs(60)), ..Pool::default() };
         let pooled = CallSettings { pool: Some(Brief(pool)), ..policy };
         let address = Address::of(&source);
@@ -210,7 +210,7 @@ impl Clients<'_> {
             // go-redis waits at least 8 ms, and at most 24, 40 and 72 ms.
             backoff: Some(Brief(Backoff { first: Span::from_millis(24), jitter: true, ..Backoff::default() })),
             balancer: (shards > 1).then_some(Balancing::RingHash),
-            ..CallSettings::default()
+            ..Default::default()
         };
         Some(Backend { instances: (shards > 1).then_some(shards), ..Address::of(&address).store("redis", policy) })
     }

@@ -134,7 +134,7 @@ pub(super) fn limit_callers(deadlines: &OrderedMap<usize, Deadline>, inventory: 
         asked.iter().all(|(_, deadline)| !deadline.has_containers && deadline.after == asked[0].1.after);
     for (place, deadline) in asked {
         if is_for_clients {
-            let policy = CallSettings { timeout: Some(deadline.after), ..CallSettings::default() };
+            let policy = CallSettings { timeout: Some(deadline.after), ..Default::default() };
             // An API and its RPC server often have one name.
             let alias = format!("asked#{place}");
             inventory.components[*place].aliases.push(alias.clone());

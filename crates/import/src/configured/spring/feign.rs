@@ -54,7 +54,7 @@ impl<'s> Feign<'s> {
 
     /// How a client without settings of its own calls.
     pub(super) fn usual_policy(&self) -> CallSettings {
-        let mut policy = CallSettings { timeout: Some(self.timeout(&self.default)), ..CallSettings::default() };
+        let mut policy = CallSettings { timeout: Some(self.timeout(&self.default)), ..Default::default() };
         self.guards("default").iter().for_each(|(_, guard)| guard.apply(&mut policy));
         policy
     }

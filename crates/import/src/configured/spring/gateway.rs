@@ -139,7 +139,7 @@ fn policy(root: &Setting, gateway: &Setting, route: &Setting) -> CallSettings {
             .and_then(|_| own.timeout())
             .or(of_all.timeout())
     };
-    let mut policy = CallSettings { timeout: timeout.or(Some(NO_TIMEOUT)), ..CallSettings::default() };
+    let mut policy = CallSettings { timeout: timeout.or(Some(NO_TIMEOUT)), ..Default::default() };
     // The gateway numbers each list on its own, and sorts all filters by these numbers.
     let lists = [gateway.at("default-filters"), route.at("filters")];
     let mut filters: Vec<_> = lists.iter().flat_map(|list| list.items().into_iter().enumerate()).collect();
@@ -234,7 +234,7 @@ fn retry(filter: &Step, is_servlet: bool, is_limited: bool) -> CallSettings {
         retries: Some(if kinds.is_empty() { 0 } else { clamped(retries) }),
         retry_on: any_of(&kinds),
         backoff: first.map(|first| Brief(Backoff { first, most, jitter: false, factor })),
-        ..CallSettings::default()
+        ..Default::default()
     }
 }
 

@@ -250,7 +250,7 @@ impl<'s> Instance<'s> {
         CallSettings {
             retries: Some(clamped(attempts.unwrap_or(3) - 1)),
             backoff: Some(Brief(backoff)),
-            ..CallSettings::default()
+            ..Default::default()
         }
     }
 

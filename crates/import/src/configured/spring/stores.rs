@@ -27,7 +27,7 @@ pub(super) fn all(root: &Setting) -> Vec<Backend> {
     stores.extend(store(&root.at("minio"), &["endpoint", "url"], "minio", CallSettings::default()));
 
     let pool = Pool { size: 100, wait: Span::from_secs(120), ..Pool::default() };
-    let driver = CallSettings { timeout: Some(NO_TIMEOUT), pool: Some(Brief(pool)), ..CallSettings::default() };
+    let driver = CallSettings { timeout: Some(NO_TIMEOUT), pool: Some(Brief(pool)), ..Default::default() };
     stores.extend(store(&spring.any(&["data.mongodb", "mongodb"]), &["uri", "host"], "mongodb", driver));
     stores.extend(store(&spring.at("elasticsearch"), &["uris", "rest.uris"], "elasticsearch", CallSettings::default()));
 
@@ -72,10 +72,8 @@ fn url_of<'s>(source: &Setting<'s>) -> Setting<'s> {
 
 pub(super) fn redis(root: &Setting) -> Option<Backend> {
     let redis = root.any(&["spring.data.redis", "spring.redis"]);
-    let lettuce = CallSettings {
-        timeout: redis.at("timeout").timeout().or(Some(Span::from_secs(60))),
-        ..CallSettings::default()
-    };
+    let lettuce =
+        CallSettings { timeout: redis.at("timeout").timeout().or(Some(Span::from_secs(60))), ..Default::default() };
     store(&redis, &["sentinel.nodes", "url", "cluster.nodes", "host"], "redis", lettuce)
 }
 
@@ -140,8 +138,7 @@ fn database(source: &Setting) -> Option<Backend> {
     // With `jdbc-url` the section is bound to the pool itself.
     let section = if source.at("jdbc-url").is_set() { source.clone() } else { source.at("hikari") };
     let pool = if source.name() == "r2dbc" { r2dbc(&source.at("pool")) } else { is_hikari.then(|| hikari(&section)) };
-    let policy =
-        CallSettings { timeout: timeout.or(Some(NO_TIMEOUT)), pool: pool.map(Brief), ..CallSettings::default() };
+    let policy = CallSettings { timeout: timeout.or(Some(NO_TIMEOUT)), pool: pool.map(Brief), ..Default::default() };
     let url = if url.contains(['/', '@']) && !url.contains(":///") { &url } else { "" };
     Some(address(&setting, url, usize::from(stated.is_some())).store(product, policy))
 }

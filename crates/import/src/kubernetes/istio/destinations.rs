@@ -165,7 +165,7 @@ fn policy(layers: &[&Node], port: Option<&Node>) -> CallSettings {
     let policy = CallSettings {
         retries_at_once: budget.map(Brief),
         eject: section("outlierDetection").and_then(ejection).map(Brief),
-        ..CallSettings::default()
+        ..Default::default()
     };
     let others = [section("loadBalancer").map(balancer), section("connectionPool").map(|pool| limits(pool, port))];
     others.into_iter().flatten().fold(policy, |policy, other| policy.or(&other))
@@ -185,7 +185,7 @@ fn balancer(section: &Node) -> CallSettings {
         }
         return CallSettings {
             balancer: Some(if maglev.is_some() { Balancing::Maglev } else { Balancing::RingHash }),
-            ..CallSettings::default()
+            ..Default::default()
         };
     }
     let named = |name| match name {
@@ -199,7 +199,7 @@ fn balancer(section: &Node) -> CallSettings {
     CallSettings {
         balancer,
         slow_start: warmups.filter_map(|path| section.length_at(path)).next(),
-        ..CallSettings::default()
+        ..Default::default()
     }
 }
 
@@ -235,13 +235,13 @@ fn seems_grpc(port: Option<&Node>) -> bool {
 fn limits(pool: &Node, port: Option<&Node>) -> CallSettings {
     // A connection too many is refused.
     if is_opaque(port) {
-        return CallSettings { at_once: positive(pool, "tcp.maxConnections").map(clamped), ..CallSettings::default() };
+        return CallSettings { at_once: positive(pool, "tcp.maxConnections").map(clamped), ..Default::default() };
     }
     let mut policy = CallSettings {
         at_once: positive(pool, "http.http2MaxRequests").map(clamped),
         retries_at_once: positive(pool, "http.maxRetries")
             .map(|least| Brief(RetriesAtOnce { least: clamped(least), share: percent(0) })),
-        ..CallSettings::default()
+        ..Default::default()
     };
     let is_http2 = pool.text_at("http.h2UpgradePolicy") == Some("UPGRADE")
         || speaks(port, &["grpc", "http2", "kubernetes.io/h2c"])

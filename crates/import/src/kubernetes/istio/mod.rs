@@ -185,7 +185,7 @@ fn policy(rule: &Node, protocol: Option<Protocol>) -> CallSettings {
         rule.ignore_at(key, MIRRORED);
     }
     let total_timeout = rule.length_at("timeout").filter(|timeout| !timeout.is_zero());
-    let policy = CallSettings { profile: Some(CallProfile::Istio), total_timeout, ..CallSettings::default() };
+    let policy = CallSettings { profile: Some(CallProfile::Istio), total_timeout, ..Default::default() };
     let Some(retries) = rule.at("retries") else { return policy };
     // With no attempts Istio drops the whole policy, and its timeout with it.
     let attempts = match retries.at("attempts").map_or(Some(0), Node::number) {

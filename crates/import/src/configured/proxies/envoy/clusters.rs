@@ -78,7 +78,7 @@ fn balancing(cluster: &Node) -> CallSettings {
     CallSettings {
         balancer: name.and_then(|name| name.parsed(|text| text.to_lowercase().split('.').find_map(balancer))).flatten(),
         slow_start: config.and_then(|config| config.length_at("~slow_start_config.slow_start_window")),
-        ..CallSettings::default()
+        ..Default::default()
     }
 }
 

@@ -110,7 +110,7 @@ impl<'n> Reader<'n> {
             total_timeout: config.length_at("~settings.op_timeout").or(Some(NO_TIMEOUT)),
             retries,
             retry_on: retries.and(any_of(&[Refused])),
-            ..CallSettings::default()
+            ..Default::default()
         };
         self.forward(config.at("~prefix_routes.catch_all_route").unwrap_or(config), ROUTE, policy, true);
     }
@@ -131,7 +131,7 @@ impl<'n> Reader<'n> {
         let upstream = self.upstreams.entry((name, false)).or_insert_with(|| clusters::read(name, cluster, false));
         let total_timeout = Some(if timeout.is_zero() { NO_TIMEOUT } else { timeout });
         let backend = upstream
-            .backends(0, CallSettings { profile: Some(CallProfile::Envoy), total_timeout, ..CallSettings::default() })
+            .backends(0, CallSettings { profile: Some(CallProfile::Envoy), total_timeout, ..Default::default() })
             .pop()?;
         self.backends.push(Backend { is_filter: true, is_optional, ..backend });
         config.dismiss_at("@type");

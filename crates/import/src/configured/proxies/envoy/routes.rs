@@ -140,6 +140,6 @@ fn retries(retry: &Node) -> Option<CallSettings> {
         backoff: backoff.map(|Brief(waits)| {
             Brief(Backoff { most: retry.length_at("~retry_back_off.max_interval").unwrap_or(waits.most), ..waits })
         }),
-        ..CallSettings::default()
+        ..Default::default()
     })
 }

@@ -161,7 +161,7 @@ fn limits(settings: &Settings, servers: &[&Settings]) -> Option<CallSettings> {
         stated.for_each(|limit| limit.ignore("a server without a limit takes the other requests"));
         return None;
     };
-    let mut policy = CallSettings { at_once_each: limit_of_each(&limits), ..CallSettings::default() };
+    let mut policy = CallSettings { at_once_each: limit_of_each(&limits), ..Default::default() };
     limit_connections(&mut policy, limits.iter().map(|(limit, _)| *limit).reduce(u64::saturating_add)?, None);
     let wait = settings.time("timeout-queue").or_else(|| settings.time("timeout-connect"));
     Some(CallSettings {
@@ -175,7 +175,7 @@ fn retries(settings: &Settings, servers: usize) -> CallSettings {
         settings.get("retry-on").and_then(|conditions| conditions.parsed(failures)).unwrap_or(vec![Refused]);
     // Without HTTP it has no request to send again.
     kinds.retain(|kind| *kind == Refused || speaks_http(settings));
-    let once = CallSettings { retries: Some(0), ..CallSettings::default() };
+    let once = CallSettings { retries: Some(0), ..Default::default() };
     let Some(retry_on) = any_of(&kinds) else { return once };
     let is_redispatched = servers > 1 && redispatches(settings);
     settings
@@ -196,7 +196,7 @@ fn retries(settings: &Settings, servers: usize) -> CallSettings {
         retry_on: Some(retry_on),
         retry_elsewhere: is_redispatched.then_some(true),
         backoff: pauses.then_some(Brief(Backoff { first: pause, most: pause, ..Backoff::default() })),
-        ..CallSettings::default()
+        ..Default::default()
     }
 }
 

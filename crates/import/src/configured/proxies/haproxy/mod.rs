@@ -151,7 +151,7 @@ fn proxy(sections: &[(&str, Section)], version: Option<Version>, replicas: Repli
                     servers += upstream.servers as usize;
                     routes.extend(upstream.backends(
                         weight,
-                        CallSettings { at_once: limit.map(|(max, _)| clamped(max)), ..CallSettings::default() },
+                        CallSettings { at_once: limit.map(|(max, _)| clamped(max)), ..Default::default() },
                     ));
                 }
             }

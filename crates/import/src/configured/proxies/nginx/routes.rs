@@ -207,7 +207,7 @@ impl<'n> Reader<'n> {
         let setting = |name: &str| self.every(&format!("{module}_{name}")).next();
         let (name, default) = if is_stream { ("timeout", 600) } else { ("read_timeout", 60) };
         let timeout = setting(name).and_then(time).unwrap_or(Span::from_secs(default));
-        let once = CallSettings { timeout: Some(timeout), ..CallSettings::default() };
+        let once = CallSettings { timeout: Some(timeout), ..Default::default() };
         if servers == 1 {
             setting("next_upstream").inspect(|node| node.ignore("the upstream has no second server to try"));
             return once;

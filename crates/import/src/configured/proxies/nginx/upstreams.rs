@@ -44,7 +44,7 @@ pub(super) fn read(name: &str, block: &Node, addresses: Replicas) -> Upstream {
         eject: (servers.len() > 1 || all(block, "server").nth(1).is_some())
             .then(|| ejection(&servers).map(Brief))
             .flatten(),
-        ..CallSettings::default()
+        ..Default::default()
     };
     Upstream::new(name, servers, policy, None)
 }
@@ -60,7 +60,7 @@ pub(super) fn of_address(source: &Node, address: &str, addresses: Replicas, is_r
     let port = (!address.contains([':', '$'])).then_some(if has_tls { "443" } else { "80" });
     let servers: Vec<Server> = resolved(Server { source, address, port, weight: 1, priority: 0 }, addresses).collect();
     let eject = (servers.len() > 1 && !is_resolved_anew).then(|| ejection(&servers).map(Brief)).flatten();
-    Upstream::new(&name, servers, CallSettings { eject, ..CallSettings::default() }, None)
+    Upstream::new(&name, servers, CallSettings { eject, ..Default::default() }, None)
 }
 
 /// Each address of a host is a server of its own.
