@@ -5,8 +5,8 @@
 
 use super::graph::{ALWAYS, Call, Endpoint, Graph, Target, Way, Work};
 use super::names::{distinct, valid};
-use super::policy::Policy;
-use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use super::policy::{CallProfile, CallSettings};
+use faultlab_core::engine::ordered::OrderedMap;
 
 /// The most endpoints that several choices of one service are multiplied to.
 const MAX_COMBINATIONS: usize = 64;
@@ -30,8 +30,7 @@ impl Branches {
 /// Adds the endpoints. Calls still name the targets that were split.
 pub(super) fn split(graph: &mut Graph) -> Branches {
     // A queue has a single consumer, so it cannot choose.
-    let calls = graph.services.iter().flat_map(|service| service.calls());
-    let consumers: OrderedSet<Target> = calls.filter(|call| call.way == Way::Queued).map(|call| call.to).collect();
+    let consumers = graph.consumers();
     let mut branches = Branches::default();
     for place in 0..graph.services.len() {
         for endpoint in std::iter::once(None).chain((0..graph.services[place].endpoints.len()).map(Some)) {
@@ -110,7 +109,7 @@ fn routes(graph: &mut Graph, place: usize) -> Option<Vec<(Target, u64)>> {
     let service = &mut graph.services[place];
     // No imported request goes to the service itself any more. One that the user adds must still reach the backends.
     for calls in service.work.stages.iter_mut().filter(|calls| has_own_settings(calls)) {
-        calls.iter_mut().for_each(|call| call.policy = Policy::default());
+        calls.iter_mut().for_each(|call| call.policy = CallSettings::default());
     }
     service.notes.push(
         "Its endpoints have the settings of each route. Its own `calls` are for requests that name none.".to_owned(),
@@ -129,7 +128,7 @@ fn is_choice(calls: &[Call]) -> bool {
 
 /// The routes of Envoy always count as different, so that its endpoints do not come and go with a timeout.
 fn has_own_settings(calls: &[Call]) -> bool {
-    is_choice(calls) && (differ(calls) || calls[0].policy.profile == Some("envoy"))
+    is_choice(calls) && (differ(calls) || calls[0].policy.profile == Some(CallProfile::Envoy))
 }
 
 fn differ(calls: &[Call]) -> bool {
