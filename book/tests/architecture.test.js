@@ -121,9 +121,12 @@ test('an edit changes what it should, and keeps every other setting and every co
   }
 });
 
+/** The exit code of an answer that is unknown. */
+const UNKNOWN = 4;
+
 const command = (name, text, ...options) => inScratchFolder((folder) => {
   fs.writeFileSync(join(folder, 'scenario.toml'), text);
-  return faultlab([name, join(folder, 'scenario.toml'), '--no-files', ...options]);
+  return faultlab([name, join(folder, 'scenario.toml'), '--no-files', ...options], name === 'capacity' ? [UNKNOWN] : []);
 });
 
 test('renaming and deleting leave faults and variants that the simulator accepts', () => {
@@ -188,7 +191,9 @@ async function assertRankedAsByCommand(page) {
   ]));
   assert.ok(expected.length > 0);
   assert.deepEqual(shown, expected);
-  const points = /Single points of failure: (.*)/.exec(printed)[1].replace(/ \(.*?\)/g, '').split(', ').filter((name) => name !== 'none');
+  const statement = /Single points of failure: (.*(?:\n.+)*)/.exec(printed)[1].replace(/\s+/g, ' ');
+  const points = statement.replace(/ \(.*?\)/g, '').split(/, |\. If the import has guessed right: /).filter((name) => !['none', 'unknown'].includes(name));
+  assert.equal(await page.locator('#verdict h1').textContent() === 'Single points of failure: unknown', statement.startsWith('unknown'));
   assert.deepEqual((await page.locator('#verdict button').allTextContents()).map((text) => /^(?:if )?(\S+)/.exec(text)[1]), points);
 }
 
@@ -237,6 +242,35 @@ test('the loss of one endpoint stands apart from that of all requests, and the c
   await page.locator('dialog', { hasText: 'No service is overloaded' }).waitFor();
   assert.doesNotMatch(await page.locator('dialog').textContent(), /saturates/);
 });
+
+test('what an import has only guessed is a single point of failure once the reader confirms it', async (t) => {
+  const services = 'web = { instances = 4, calls = ["db"] }\ndb = {}';
+  const page = await open(t, linkTo(`${HEAD}[config]\nunconfirmed = ["db", "web -> db"]\n[config.services]\n${services}\n[workload]\npace = { rate = "20/s" }\n`));
+  await assertRankedAsByCommand(page);
+  assert.equal(await page.locator('#verdict').textContent(), 'Single points of failure: unknownIf the import has guessed right:db');
+  await press(page, 'Confirm: db');
+  await verdict(page, '1 single point of failure');
+  await assertRankedAsByCommand(page);
+  assert.deepEqual(parse(await textOf(page)).config.unconfirmed, ['web -> db']);
+});
+
+for (const [service, answer, reason] of [
+  ['workers = 1, time = "100ms"', /^up to [2-5]/, /latency_p99 is/],
+  ['workers = 4, time = "200ms"', /^up to /, /latency_p99 is [^]*No service saturates/],
+  ['workers = 1, time = "2s"', /^unknown$/, /That cause is not confirmed/],
+]) {
+  test(`the capacity of a service with ${service} has the command's sentences`, async (t) => {
+    const text = `${HEAD}[config.services]\napp = { ${service} }\n[workload]\npace = { rate = "50/s" }\n[expect]\nlatency_p99 = "<= 300ms"\n`;
+    const page = await open(t, linkTo(text));
+    await press(page, 'Find the capacity');
+    await page.locator('dialog:has(section):not(:has(progress))').waitFor();
+    assert.match(await page.locator('dialog strong').first().textContent(), answer);
+    const shown = (await page.locator('dialog section p').allTextContents()).join(' ');
+    assert.match(shown, reason);
+    const printed = command('capacity', text).split('\n\n').filter((block) => /^(?:Without faults|After an overload):/.test(block));
+    assert.equal(shown, printed.map((block) => block.replace(/.*/, '')).join('').replace(/--set (.*)/, '$1.').replace(/\s+/g, ' ').trim());
+  });
+}
 
 test('a form shows what the text means, also for a table and for a line that changes two calls', async (t) => {
   const services = 'a = { calls = ["b", { to = "c", breaker = { failures = 3, rest = "2s" } }, "b"] }\nb = { cores = 1, wait = "4ms" }\nc = {}';

@@ -13,7 +13,7 @@ import { followTheme } from '../shell/theme.js';
 import { Refusal, Simulator, scenarioText } from '../simulator/client.js';
 import { Analysis } from './analysis.js';
 import { capacity, replay, share } from './dialogs.js';
-import { refill, showOnce } from './dom.js';
+import { firstFew, refill, showOnce } from './dom.js';
 import { Drawing } from './drawing.js';
 import { addService, connect, freeName, rename } from './edits.js';
 import { BLANK, EXAMPLE } from './examples.js';
@@ -32,15 +32,11 @@ const MOST_UNASKED = 40;
 const MOST_BESIDE_TEXT = 10;
 /** The tables whose changes the drawing shows. */
 const DRAWN = ['config', 'workload', 'change'];
-/** How many names a notice or a button lists. */
-const MOST_NAMES = 5;
 const ZOOM = 1.25;
 /** Each worker repeats the runs without a fault, and has its own memory. */
 const MOST_WORKERS = 8;
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
-
-const firstFew = (/** @type {string[]} */ names) => [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
 
 /** The first names of a text's services. @param {string} text */
 function labelOf(text) {

@@ -10,7 +10,7 @@ import { reasons } from './dom.js';
 import { keysOf } from './system.js';
 
 /** @import { Simulator } from '../simulator/client.js' */
-/** @import { Capacity, Objective, Recovery, Source } from '../simulator/types.js' */
+/** @import { Explained, Objective, Recovery, Source } from '../simulator/types.js' */
 
 /** A run begins to play so long before its fault, in nanoseconds. */
 const LEAD = 1e9;
@@ -47,7 +47,7 @@ export function capacity(simulator, system) {
     const head = html('p', { class: 'small' }, ...withCode(objective));
     const [status, bar] = body.children;
     body.prepend(head);
-    const search = async (/** @type {number | undefined} */ seeds) => limits((await simulator.capacity({ text: system.text, set }, { seeds, signal, patience: PATIENCE })).summary);
+    const search = async (/** @type {number | undefined} */ seeds) => limits(await simulator.capacity({ text: system.text, set }, { seeds, signal, patience: PATIENCE }));
     status.before(...await search(1));
     status.textContent = t`This is the answer of one seed. Checking it with two more…`;
     bar.ariaLabel = status.textContent;
@@ -55,21 +55,19 @@ export function capacity(simulator, system) {
   });
 }
 
-/** @param {number} millihertz */
-const rate = (millihertz) => `${millihertz / 1000}/s`;
-
-/** @param {Capacity} found */
-function limits({ without_faults: healthy, with_faults: faulty, recovery, notes }) {
+/** @param {Explained} found */
+function limits({ summary: { without_faults: healthy, with_faults: faulty, recovery, notes }, details }) {
   const ofObjective = (/** @type {Objective} */ { result, holds, limit_text: text }) => ({
-    limit: holds === 'above' ? t`at least ${text}` : t`up to ${text}`, always: t`every rate that was tried`, never: t`no rate meets the objective`, unknown: t`unknown`,
+    limit: holds === 'above' ? t`at least ${text}` : t`up to ${text}`, always: t`every rate that was tried`,
+    never: t`the objective fails at every rate that was tried`, unknown: t`unknown`,
   })[result];
   const ofRecovery = (/** @type {Recovery} */ { result, limit_text: text }) => ({
     limit: t`the load must fall to ${text}`, always: t`it recovers by itself`, never: t`it does not recover in time`, unknown: t`unknown`,
   })[result];
   return [
-    section(t`Without faults`, ofObjective(healthy), healthy),
-    ...(faulty ? [section(t`With the faults in the text`, ofObjective(faulty), faulty)] : []),
-    ...(recovery ? [section(t`After an overload`, ofRecovery(recovery), recovery)] : []),
+    section(t`Without faults`, ofObjective(healthy), details[0]),
+    ...(faulty ? [section(t`With the faults in the text`, ofObjective(faulty), details[1])] : []),
+    ...(recovery ? [section(t`After an overload`, ofRecovery(recovery), details[2])] : []),
     ...notes.map((note) => html('p', { class: 'small' }, t`Assumed:`, ' ', ...withCode(note))),
   ];
 }
@@ -80,19 +78,9 @@ function explanation(text) {
   return cause === text ? text.split(/(?<=\.) /).map((sentence) => recognised('narration of impact', sentence)).join(' ') : cause;
 }
 
-/** @param {string} title @param {string} answer @param {(Objective | Recovery) & Partial<Objective & Recovery>} limit */
-function section(title, answer, { interval, seeds, causes = [], caveats = [], relief, warnings = [], refused, cut_short_at: cutShort, overload }) {
-  const lines = [
-    interval && seeds.length > 1 && t`${seeds.filter(({ limit }) => limit !== null).length} of ${seeds.length} seeds found a limit: ${rate(interval[0])} to ${rate(interval[1])}.`,
-    overload && t`The overload was ${rate(overload)}.`,
-    ...causes.map(explanation),
-    relief?.changes.length && t`A run at ${rate(relief.at)} meets the objective with \`${relief.changes.join(', ')}\`.`,
-    refused && t`The search ends before ${rate(refused.value)}: ${refused.reason}.`,
-    cutShort && t`The search is not complete: at ${rate(cutShort)} a run reached its limit of events.`,
-    ...caveats.map(explanation),
-    ...warnings,
-  ];
-  return html('section', {}, html('h3', {}, title), html('strong', {}, answer), ...lines.flatMap((line) => (line ? [html('p', {}, ...withCode(line))] : [])));
+/** @param {string} title @param {string} answer @param {string[] | null} details */
+function section(title, answer, details) {
+  return html('section', {}, html('h3', {}, title), html('strong', {}, answer), ...(details ?? []).map((line) => html('p', {}, ...withCode(explanation(line)))));
 }
 
 /** @param {string} text @param {string} lasts Empty for the usual length of failures. */

@@ -1,6 +1,11 @@
 // Ways to draw again without taking the focus, or a click that has begun, from the reader.
 import { html, withCode } from '../shell/explorer.js';
 
+/** How many names a notice or a button lists. */
+const MOST_NAMES = 5;
+
+export const firstFew = (/** @type {string[]} */ names) => [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
+
 /** Replaces the children, and gives the focus to the element with the same `name`. @param {HTMLElement} parent @param {(Node | string)[]} children */
 export function refill(parent, children) {
   const name = parent.contains(document.activeElement) && document.activeElement?.getAttribute('name');

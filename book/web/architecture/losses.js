@@ -2,7 +2,7 @@
 import { t } from '../shell/language.js';
 
 /**
- * @import { Loss, Ranking, Row, Tried } from '../simulator/types.js'
+ * @import { Loss, Part, Ranking, Row, Tried } from '../simulator/types.js'
  * @typedef {'none' | 'low' | 'some' | 'high' | 'unknown'} Level
  */
 
@@ -49,8 +49,11 @@ export function scopeOf({ kind, instances, role }) {
   return kind === 'service' ? t`whole service` : '';
 }
 
+/** @param {Part} part */
+export const whose = ({ name, queue }) => (queue ? t`messages in ${name}` : t`requests to ${name}`);
+
 /** @param {string} who @param {string} fault */
-function happens(who, fault) {
+export function happens(who, fault) {
   return {
     slow: t`${who} is slow`, errors: t`${who} returns errors`, crash: t`${who} crashes`, 'cut off': t`${who} is cut off`,
     rollout: t`${who} is rolled out`, failover: t`${who} crashes and fails over`, 'silent failover': t`${who} is cut off and fails over`,
@@ -85,6 +88,9 @@ export function effects(row, { result, remains, harm }) {
   if (remains) lines.push(t`But if ${happening(row, remains.fault)}, ${outcome(remains.result)}.`);
   if (!harm) return lines;
   const { before, result: after } = harm;
-  const change = after.share_ppm > before.share_ppm * 1.05 ? t`It was ${before.share_text} before.` : t`That is ${after.lost} requests in place of ${before.lost}.`;
-  return [...lines, t`It has a price: if ${happening(harm, harm.fault)}, ${outcome(after)}.`, change];
+  const earlier = after.leading_part ? lossOf(before, after.leading_part.name) : before;
+  const change = harm.longer ? t`That is ${after.lost} requests in place of ${before.lost}.` : t`It was ${earlier.share_text} before.`;
+  // It need not be the assumed machine or the fault that the table shows.
+  const place = harm.assumed && { machine: t`one machine`, zone: t`one zone` }[harm.kind];
+  return [...lines, t`It has a price: if ${place ? happens(place, harm.fault) : happening(harm, harm.fault)}, ${outcome(after)}.`, change];
 }

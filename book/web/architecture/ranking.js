@@ -5,7 +5,7 @@ import { button, html, set, withCode } from '../shell/explorer.js';
 import { recognised, t, translated } from '../shell/language.js';
 import { arrange, showOnce } from './dom.js';
 import { put } from './edits.js';
-import { FAULTS, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence } from './losses.js';
+import { FAULTS, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence, whose } from './losses.js';
 
 /**
  * @import { Analysis } from './analysis.js'
@@ -49,8 +49,8 @@ export class RankingView {
     this.week.hidden = !ranking?.events.length;
     arrange(this.rows, rows.map((row, position) => this.#row(analysis, row, ranked?.scenarios.rows[position], false)));
     arrange(this.events, ranking?.events.map((row, position) => this.#row(analysis, row, ranked?.scenarios.events[position], true)) ?? []);
-    const guessed = [this.app.system?.get('config', 'guessed') ?? []].flat().map(String);
-    showOnce(this.remarks, [guessed, ranking], () => [...this.#guesses(guessed), ...notes(ranking)]);
+    const [guessed, unconfirmed] = ['guessed', 'unconfirmed'].map((key) => [this.app.system?.get('config', key) ?? []].flat().map(String));
+    showOnce(this.remarks, [guessed, unconfirmed, ranking], () => [...this.#guesses(guessed), ...this.#unconfirmed(unconfirmed), ...notes(ranking)]);
   }
 
   /** Opens the worst row of a target. @param {string} target */
@@ -68,7 +68,7 @@ export class RankingView {
     const [summary, more] = /** @type {HTMLElement[]} */ ([...element.children]);
     const faults = isEvent ? [row.worst] : Object.keys(FAULTS);
     const cures = row.cures.filter(({ helps }) => helps).length;
-    const parts = new Map(faults.flatMap((fault) => row.faults[fault].parts).map(({ name, queue }) => [name, queue]));
+    const parts = new Map(faults.flatMap((fault) => row.faults[fault].parts).map((part) => [part.name, part]));
     const cells = (/** @type {string | undefined} */ part) => faults.map((fault) => {
       const loss = lossOf(row.faults[fault], part);
       const name = html('span', { class: 'unseen' }, isEvent ? '' : ` ${FAULTS[fault]} `);
@@ -79,7 +79,7 @@ export class RankingView {
         ...(faults.some((fault) => row.faults[fault].recovers === false) ? [html('em', { 'data-verdict': 'wrong' }, t`no recovery`)] : []),
         ...(cures > 0 ? [html('em', { class: 'has-cure' }, cures === 1 ? t`1 cure` : t`${cures} cures`)] : [])),
       ...cells(undefined),
-      ...[...parts].flatMap(([name, isQueue]) => [html('small', { class: 'part' }, isQueue ? t`messages in ${name}` : t`requests to ${name}`), ...cells(name)]),
+      ...[...parts].flatMap(([name, part]) => [html('small', { class: 'part' }, whose(part)), ...cells(name)]),
     ]);
     showOnce(more, [row, scenario, analysis.phase, analysis.hasTriedAll], () => [
       ...faults.map((fault) => {
@@ -133,15 +133,28 @@ export class RankingView {
       ...(manifests.length > 0 ? [html('details', {}, html('summary', {}, t`The same change for your own files`), ...manifests)] : []));
   }
 
-  /** @param {string[]} guessed */
-  #guesses(guessed) {
-    const drop = (/** @type {string} */ name) => this.app.edit((system) => put(system, ['config', 'guessed'], guessed.filter((other) => other !== name)));
-    const items = guessed.map((name) => {
+  /** @param {string[]} names */
+  #guesses(names) {
+    const items = names.map((name) => {
       const what = Object.hasOwn(GUESSES, name) ? GUESSES[name] : name;
-      return html('li', { class: 'fault' }, html('p', {}, what), button(t`Mark as corrected`, { class: 'button', 'aria-label': t`Mark as corrected: ${what}` }, () => drop(name)));
+      return { what, action: t`Mark as corrected`, label: t`Mark as corrected: ${what}` };
     });
     const advice = t`A number with ~ rests on one of these guesses. Put in your own values, then mark the guess as corrected.`;
-    return items.length > 0 ? [html('h2', {}, t`Guessed by the import`), html('p', { class: 'small' }, advice), html('ul', { class: 'guesses' }, ...items)] : [];
+    return this.#checklist('guessed', t`Guessed by the import`, advice, items);
+  }
+
+  /** @param {string[]} names Of services and queues, and of calls such as `cart -> db`. */
+  #unconfirmed(names) {
+    const items = names.map((name) => name.replace(' -> ', ' → ')).map((what) => ({ what, action: t`Confirm`, label: t`Confirm: ${what}` }));
+    const advice = t`The import has little or no evidence for these services, queues and calls. Confirm those that your system has, and delete the others in the drawing.`;
+    return this.#checklist('unconfirmed', t`Not confirmed`, advice, items);
+  }
+
+  /** The items of a list in `config`, each with a button that takes it out. @param {string} key @param {string} title @param {string} advice @param {Record<string, string>[]} items */
+  #checklist(key, title, advice, items) {
+    const drop = (/** @type {number} */ index) => this.app.edit((system) => put(system, ['config', key], [system.get('config', key)].flat().toSpliced(index, 1)));
+    const lines = items.map(({ what, action, label }, index) => html('li', { class: 'fault' }, html('p', {}, what), button(action, { class: 'button', 'aria-label': label }, () => drop(index))));
+    return lines.length > 0 ? [html('h2', {}, title), html('p', { class: 'small' }, advice), html('ul', { class: 'guesses' }, ...lines)] : [];
   }
 }
 

@@ -1,11 +1,12 @@
 // The one message above the drawing: what is being done, what is wrong, or the single points of failure.
 import { button, html } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
-import { reasons } from './dom.js';
-import { counted, greatest, happening, levelOf, sentence } from './losses.js';
+import { firstFew, reasons } from './dom.js';
+import { greatest, happens, levelOf, sentence, whose } from './losses.js';
 
 /**
  * @import { Architecture } from './app.js'
+ * @import { Ranked, SinglePoint } from '../simulator/types.js'
  * @typedef {{ tone: import('../playground/notices.js').Tone, title: string, content: (Node | string)[] }} Verdict
  */
 
@@ -13,7 +14,7 @@ import { counted, greatest, happening, levelOf, sentence } from './losses.js';
 export function verdictOf(app) {
   const { analysis } = app;
   const { refusal, ranked } = analysis;
-  if (ranked) return ofRanking(app, ranked.summary);
+  if (ranked) return ofRanking(app, ranked);
   const start = button(t`Rank the failures`, { class: 'button' }, () => analysis.run());
   if (refusal?.kind === 'stopped') return { tone: 'doubt', title: t`Stopped: the ranking is not complete`, content: [start] };
   if (refusal) {
@@ -31,27 +32,29 @@ export function verdictOf(app) {
   return { tone: 'doubt', title: t`${app.services} services, not ranked yet`, content: [...reasons({ message: advice }), start] };
 }
 
-/** @param {Architecture} app @param {import('../simulator/types.js').Ranking} ranking @returns {Verdict} */
-function ofRanking(app, ranking) {
-  const points = ranking.single_points_of_failure;
-  const all = counted(ranking.rows, ranking);
-  const singles = all.filter(({ kind }) => kind !== 'service');
+/** Such as `if db-1 is slow (for shop/pay)`. @param {SinglePoint} point */
+function labelOf({ target, unusual_faults: faults, hardest_hit: parts }) {
+  const ways = faults.map((fault) => happens(target, fault));
+  const label = ways.length > 0 ? t`if ${ways.reduce((one, other) => t`${one} or ${other}`)}` : target;
+  return parts.length > 0 ? t`${label} (for ${firstFew(parts.map((part) => (part.queue ? whose(part) : part.name)))})` : label;
+}
+
+/** @param {Architecture} app @param {Ranked} ranked @returns {Verdict} */
+function ofRanking(app, { summary: ranking, single_points: points, complete }) {
+  const link = (/** @type {string} */ label, /** @type {string} */ target) => button(label, { class: 'button' }, () => app.ranking.open(target));
+  const unconfirmed = ranking.unconfirmed_single_points.map((name) => link(name, name));
+  const guessed = unconfirmed.length > 0 ? [html('p', {}, t`If the import has guessed right:`), ...unconfirmed] : [];
   const missed = ranking.objective_missed ? reasons({ message: t`The objective is missed even without a fault: ${ranking.objective_missed}.` }) : [];
   if (points.length > 0) {
-    const links = points.map((name) => {
-      const row = singles.find(({ target }) => target === name);
-      const isPlain = !row || row.instances === 1 || row.worst === 'crash';
-      const label = isPlain ? name : t`if ${happening(row, row.worst)}`;
-      const part = row && row.faults[row.worst].leading_part?.name;
-      return button(part ? t`${label} (for ${part})` : label, { class: 'button' }, () => app.ranking.open(name));
-    });
-    return { tone: 'wrong', title: points.length === 1 ? t`1 single point of failure` : t`${points.length} single points of failure`, content: [...links, ...missed] };
+    const title = points.length === 1 ? t`1 single point of failure` : t`${points.length} single points of failure`;
+    return { tone: 'wrong', title, content: [...points.map((point) => link(labelOf(point), point.target)), ...guessed, ...missed] };
   }
-  if (all.some((row) => Object.values(row.faults).some(({ recovers }) => recovers === null))) {
-    return { tone: 'doubt', title: t`Single points of failure: unknown`, content: [...reasons({ message: t`Some runs reached their limit of events.` }), ...missed] };
+  if (!complete || guessed.length > 0) {
+    const stopped = complete ? [] : reasons({ message: t`Some runs reached their limit of events.` });
+    return { tone: missed.length > 0 ? 'wrong' : 'doubt', title: t`Single points of failure: unknown`, content: [...stopped, ...guessed, ...missed] };
   }
   // A lost machine or a rollout may cost what no single instance does.
-  const others = [...singles, ...ranking.events];
+  const others = [...ranking.rows.filter(({ kind }) => kind !== 'service'), ...ranking.events];
   const loss = greatest(others);
   const costly = loss && levelOf(loss) !== 'none' ? others.flatMap((row) => Object.keys(row.faults).filter((fault) => row.faults[fault] === loss).map((fault) => sentence(row, fault))) : [];
   const isSure = costly.length === 0 && ranking.notes.length === 0 && ranking.resolution_ppm === 0 && !app.system?.get('config', 'guessed', 0);

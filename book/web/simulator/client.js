@@ -144,7 +144,7 @@ export class Simulator {
   /**
    * The highest rate that meets the objective, as `faultlab capacity --json` prints it.
    * @param {Source} source @param {Options<StepProgress> & { vary?: string, seeds?: number }} [options]
-   * @returns {Promise<{ summary: import('./types.js').Capacity }>}
+   * @returns {Promise<import('./types.js').Explained>}
    */
   capacity(source, { vary, seeds, ...options } = {}) {
     return this.#ask(patternOf(source), { do: 'capacity', source, vary, seeds }, options);

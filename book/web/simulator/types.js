@@ -15,6 +15,7 @@
  * @typedef {{ panicked: true, summary: Pick<Summary, 'verdict' | 'digest' | 'properties'>, block: null, card?: undefined, sketch?: undefined }} Panicked
  * @typedef {{ summary: { verdict: string, seeds: number, failed: number, unknown: number, complete: boolean } | null,
  *   failure: Failure | null }} Swept
+ * @typedef {{ summary: Capacity, details: (string[] | null)[] }} Explained The sentences without faults, with faults, and after an overload.
  *
  * @typedef {import('../../generator/challenges.js').Challenge} Challenge
  */
@@ -35,7 +36,7 @@
  * @typedef {'limit' | 'always' | 'never' | 'unknown'} Found
  * @typedef {{ about: string, name: string, situation: string, wanted: string }} Goal
  * @typedef {{ cost: Cost | null, goals: Outcome[], headline: string, seed: number | null, solved: boolean }} Grade
- * @typedef {{ before: Loss, fault: string, kind: string, result: Loss, target: string }} Harm
+ * @typedef {{ assumed: string | null, before: Loss, fault: string, instances: number | null, kind: string, longer: boolean, result: Loss, role: string | null, target: string }} Harm
  * @typedef {{ guesses: string[], ignored: string[], notes: string[], services: number, text: string }} Imported
  * @typedef {{ anomaly: unknown, culprits: unknown, detail: unknown, file: string, headline: string, keys: number | null, levels: Levels, model: string, operations: number, verdict: string }} JudgeSummary
  * @typedef {{ page: string | null, summary: JudgeSummary, text: string }} Judged
@@ -48,8 +49,8 @@
  * @typedef {{ causes: string[], caveats: string[], cut_short_at: number | null, fails_first: string[] | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, refused: Refused | null, relief: Relief | null, result: Found, saturates: string | null, seeds: SeedLimit[], warnings: string[] }} Objective
  * @typedef {{ about: string, actual: string, met: boolean, name: string, situation: string, wanted: string }} Outcome
  * @typedef {{ name: string, queue: boolean, share_ppm: number }} Part
- * @typedef {{ scenarios: Scenarios, summary: Ranking }} Ranked
- * @typedef {{ events: Row[], fault_ns: number, format_version: number, late_after_ns: number, notes: string[], objective_missed: string | null, peak: number, requests_during_fault: number, resolution_ppm: number, rows: Row[], seed: number, single_points_of_failure: string[], slow: number, title: string, version: string, watched_ns: number }} Ranking
+ * @typedef {{ complete: boolean, scenarios: Scenarios, single_points: SinglePoint[], summary: Ranking }} Ranked
+ * @typedef {{ events: Row[], fault_ns: number, format_version: number, late_after_ns: number, notes: string[], objective_missed: string | null, peak: number, requests_during_fault: number, resolution_ppm: number, rows: Row[], seed: number, single_points_of_failure: string[], slow: number, title: string, unconfirmed_single_points: string[], version: string, watched_ns: number }} Ranking
  * @typedef {{ cut_short_at: number | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, overload: number, overload_ns: number, refused: Refused | null, result: Found, seeds: SeedLimit[] }} Recovery
  * @typedef {{ reason: string, value: number }} Refused
  * @typedef {{ at: number, changes: string[] }} Relief
@@ -60,6 +61,7 @@
  * @typedef {{ accepted: number, faults: number, pass: string, runs: number }} ShrinkProgress
  * @typedef {{ after: Size, before: Size, class: string, events_after: number, events_before: number, finished: boolean, pattern: string, property: string, runs: number, seed: number, text: string, time_ns: number }} ShrinkSummary
  * @typedef {{ summary: ShrinkSummary | null, text: string }} Shrunk
+ * @typedef {{ hardest_hit: Part[], target: string, unusual_faults: string[] }} SinglePoint
  * @typedef {{ faults: number, operations: number | null, settings: number }} Size
  * @typedef {{ done: number, failure?: Measured | null, planned: number | null }} StepProgress
  * @typedef {{ class: string, done: number, failed: number, seed: number }} SweepProgress

@@ -1,12 +1,10 @@
 //! The answers as text.
 
 use crate::layout::{FACT, fact, one_line, wrapped};
-use crate::numbers::{count, short};
 use crate::output::{BOLD, DIM, styled};
 use crate::{Context, text};
-use faultlab_core::engine::Span;
 use faultlab_ops::api::results::limit;
-use faultlab_ops::capacity::{Answer, Capacity, Edge, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Side, Trial, Unit};
+use faultlab_ops::capacity::{Answer, Capacity, Edge, Side, Unit};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -33,24 +31,14 @@ pub(crate) fn text(cx: &Context, findings: &Capacity, file: Option<&Path>, chart
         }
     };
     for (name, answer) in answers(findings) {
-        paragraph(format!("{name}: {}", limit(answer, setting.unit)), details(findings, answer));
+        paragraph(format!("{name}: {}", limit(answer, setting.unit)), limit::details(findings, answer, as_options));
     }
     if findings.has_conflict() {
         let reason = "What the second answer needs misses the objective when nothing fails.".to_owned();
         paragraph("No value suits both".to_owned(), vec![reason]);
     }
     if let Some((overload, answer)) = &findings.recovery {
-        let Overload { peak, lasts, watched, .. } = overload;
-        let method =
-            format!("Without faults, the load was {peak} for {lasts}, and the system had {watched} to recover.");
-        let lines = [
-            spread(answer, Unit::Millihertz),
-            cut_short(answer, Unit::Millihertz),
-            Some(method),
-            lost_messages(answer),
-        ];
-        let lines = lines.into_iter().flatten().collect();
-        paragraph(format!("After an overload: {}", recovery(answer)), lines);
+        paragraph(format!("After an overload: {}", recovery(answer)), limit::after_overload(overload, answer));
     }
     out.push('\n');
     out.extend(findings.notes.iter().map(|note| fact("Assumed", &wrapped(note, FACT))));
@@ -92,35 +80,6 @@ fn recovery(answer: &Answer) -> String {
     }
 }
 
-/// A queue that runs out of memory is rid of its backlog, which looks like a quick recovery.
-fn lost_messages(answer: &Answer) -> Option<String> {
-    let remarks = answer.searches()[0].trials.first()?.report.stats.remarks();
-    let lost = remarks.iter().find_map(|remark| remark.counts.get("lost")).filter(|lost| **lost > 0)?;
-    Some(format!("The overload made queues lose {}.", count(*lost, "message")))
-}
-
-/// How far the seeds agree.
-fn spread(answer: &Answer, unit: Unit) -> Option<String> {
-    let (least, most) = answer.interval().filter(|_| answer.searches().len() > 1)?;
-    let found = answer.limits().len();
-    let seeds = if found == answer.searches().len() {
-        count(found as u64, "seed")
-    } else {
-        format!("{found} of {} seeds", answer.searches().len())
-    };
-    Some(match least == most {
-        true => format!("{seeds} agree on it."),
-        false => format!("That is the median of {seeds}, which found {} to {}.", unit.show(least), unit.show(most)),
-    })
-}
-
-fn cut_short(answer: &Answer, unit: Unit) -> Option<String> {
-    let value = unit.show(answer.cut_short_at()?);
-    Some(format!(
-        "The search is incomplete: at {value} a run was stopped before its end. Shorten the duration, or raise limits.events."
-    ))
-}
-
 /// Each answer about the objective, with its name.
 pub(super) fn answers(findings: &Capacity) -> impl Iterator<Item = (String, &Answer)> {
     let name = match findings.lost.as_deref() {
@@ -133,68 +92,10 @@ pub(super) fn answers(findings: &Capacity) -> impl Iterator<Item = (String, &Ans
         .chain(findings.faulty.iter().map(move |answer| (name.clone(), answer)))
 }
 
-fn details(findings: &Capacity, answer: &Answer) -> Vec<String> {
-    let unit = findings.setting.unit;
-    let mut lines = Vec::from_iter(spread(answer, unit));
-    if let Some(best) = answer.best_failure() {
-        let value = unit.show(best.value);
-        lines.push(match best.report.stats.ok {
-            0 => format!("At {value}, no request succeeds."),
-            _ => format!("It comes nearest at {value}, where {}.", missed(best)),
-        });
-        lines.extend(limit::causes(findings, answer));
-        lines.extend(relief(best, unit));
-    } else if let Some(trial) = answer.failing() {
-        lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
-        lines.extend(limit::causes(findings, answer));
-        if limit::other_cause(findings, trial).is_none() {
-            lines.extend(relief(trial, unit));
-        }
-        lines.extend(limit::caveats(findings, answer));
-        lines.extend(answer.unseen());
-        lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
-    }
-    lines.extend(
-        answer.refused().map(|(value, reason)| format!("The search ends before {}: {reason}.", unit.show(*value))),
-    );
-    lines.extend(cut_short(answer, unit));
-    lines
-}
-
-/// What further runs have shown about the bottleneck.
-fn relief(trial: &Trial, unit: Unit) -> Vec<String> {
-    let Some(relief) = &trial.relief else { return Vec::new() };
-    let value = unit.show(relief.value);
-    if relief.changes.is_empty() {
-        return vec![format!(
-            "That cause is not confirmed: no setting was found that meets the objective at {value} if it is doubled."
-        )];
-    }
-    let options = relief.changes.iter().map(|change| format!("  --set {}", text::quoted(change)));
+/// The changes that relieve the bottleneck, for pasting.
+fn as_options(value: &str, changes: &[String]) -> Vec<String> {
+    let options = changes.iter().map(|change| format!("  --set {}", text::quoted(change)));
     [format!("Checked: a run at {value} meets the objective with")].into_iter().chain(options).collect()
-}
-
-/// What a run lacks of the objective.
-fn missed(trial: &Trial) -> String {
-    let missed = |name: &str| match trial.report.expectations.iter().find(|bound| bound.name == name) {
-        Some(bound) => match bound.actual.parse::<Span>() {
-            Ok(time) if time > Span::ZERO => format!("{name} is {}", short(time)),
-            _ => format!("{name} is {}", bound.actual),
-        },
-        None if name == PILES_UP => trial.backlog().unwrap_or_default().to_owned(),
-        None if name == GIVES_UP => {
-            let (queue, share) = trial.given_up().unwrap_or_default();
-            format!("{queue} gives up {share} of its messages as dead letters")
-        }
-        None if name == JOBS_FAIL => {
-            let share = trial.failed_jobs().unwrap_or_default();
-            format!("{share} of the requests of batch jobs fail (a bound on `own_failures` would allow that)")
-        }
-        None => format!("{name} is violated"),
-    };
-    let mut all: Vec<String> = trial.unmet().map(missed).collect();
-    let last = all.pop().unwrap_or_default();
-    if all.is_empty() { last } else { format!("{} and {last}", all.join(", ")) }
 }
 
 /// The command for the first run that fails.

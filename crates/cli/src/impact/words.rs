@@ -2,9 +2,9 @@
 
 use crate::numbers::{count, short, thousands};
 use faultlab_core::engine::{Share, Span};
-use faultlab_ops::api::results::impact::GUESSED;
+use faultlab_ops::api::results::impact::{GUESSED, hardest_hit, unusual_faults};
 pub(super) use faultlab_ops::api::results::impact::{cell, percent};
-use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Scope, Tried};
+use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Tried};
 
 /// What was tried, and what the shares refer to.
 pub(super) fn method(ranking: &Ranking) -> String {
@@ -65,9 +65,8 @@ pub(super) fn recovery(row: &Row) -> String {
 /// The single points of failure. Those that only a part of the requests needs, or whose crash does little harm, say so.
 pub(super) fn single_points(ranking: &Ranking) -> String {
     let point = |row: &Row| {
-        let ways: Vec<&str> = row.fatal_faults().map(Fault::verb).collect();
-        let is_plain = row.target.scope == Scope::Instance { of: 1 } || ways.contains(&Fault::Crash.verb());
-        let details = [(!is_plain).then(|| format!("if it {}", ways.join(" or "))), needing(row.worst().1)];
+        let ways: Vec<&str> = unusual_faults(row).into_iter().map(Fault::verb).collect();
+        let details = [(!ways.is_empty()).then(|| format!("if it {}", ways.join(" or "))), needing(row.worst().1)];
         let details: Vec<String> = details.into_iter().flatten().collect();
         let name = &row.target.name;
         if details.is_empty() { name.clone() } else { format!("{name} ({})", details.join(", ")) }
@@ -89,7 +88,7 @@ pub(super) fn single_points(ranking: &Ranking) -> String {
 /// The endpoints and queues that lose more than all requests together, if there are any.
 fn needing(loss: &Loss) -> Option<String> {
     const NAMED: usize = 3;
-    let parts = loss.parts.iter().filter(|part| part.stands_out && part.share > loss.of_all);
+    let parts = hardest_hit(loss);
     let name = |part: &Part| if part.is_queue { format!("the {}", whose(part)) } else { part.name.clone() };
     let mut names: Vec<String> = parts.clone().take(NAMED).map(name).collect();
     names.extend(parts.count().checked_sub(NAMED).filter(|more| *more > 0).map(|more| format!("{more} more")));

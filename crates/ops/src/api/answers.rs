@@ -1,6 +1,7 @@
 //! What only the browser gets: the answers to its requests, and their progress.
 
-use super::results::impact::{Measured, Ranking};
+use super::results::capacity::Capacity;
+use super::results::impact::{Measured, Ranking, SinglePoint};
 use super::results::judge::JudgeSummary;
 use super::results::shrink::ShrinkSummary;
 use schemars::JsonSchema;
@@ -45,6 +46,9 @@ pub struct Shrunk<'a> {
 pub struct Ranked<'a> {
     pub(super) summary: Ranking<'a>,
     pub(super) scenarios: Scenarios,
+    pub(super) single_points: Vec<SinglePoint<'a>>,
+    /// Whether all runs that count for the verdict came to their end.
+    pub(super) complete: bool,
 }
 
 /// The scenario of a row has a variant for each fault, such as `crash`, and for each cure that helps: `crash, with another instance`.
@@ -52,6 +56,14 @@ pub struct Ranked<'a> {
 pub struct Scenarios {
     pub(super) rows: Vec<String>,
     pub(super) events: Vec<String>,
+}
+
+/// A capacity, with the sentences that the command prints below each of its limits.
+#[derive(Serialize)]
+pub(super) struct Explained<'a> {
+    pub(super) summary: Capacity<'a>,
+    /// In the order of `without_faults`, `with_faults` and `recovery`.
+    pub(super) details: [Option<Vec<String>>; 3],
 }
 
 #[derive(Serialize, JsonSchema)]

@@ -1,7 +1,7 @@
 //! The results of `impact`.
 
 use super::Head;
-use crate::impact::{self, Fault};
+use crate::impact::{self, Fault, Scope};
 use faultlab_core::engine::{Share, Span};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -24,6 +24,34 @@ pub fn percent(share: Share) -> String {
 pub fn cell(share: Share, loss: &impact::Loss) -> String {
     let mark = if loss.guessed.is_empty() { "" } else { GUESSED };
     if loss.is_complete { format!("{mark}{}", percent(share)) } else { "?".to_owned() }
+}
+
+/// The faults that make a row a single point of failure; none if that goes without saying, as for an only instance or a crash.
+pub fn unusual_faults(row: &impact::Row) -> Vec<Fault> {
+    let is_plain = row.target.scope == Scope::Instance { of: 1 } || row.fatal_faults().any(|it| it == Fault::Crash);
+    row.fatal_faults().filter(|_| !is_plain).collect()
+}
+
+/// The endpoints and queues that lose more than all requests together.
+pub fn hardest_hit(loss: &impact::Loss) -> impl Iterator<Item = &impact::Part> + Clone {
+    loss.parts.iter().filter(|part| part.stands_out && part.share > loss.of_all)
+}
+
+#[derive(Serialize, JsonSchema)]
+pub struct SinglePoint<'a> {
+    target: &'a str,
+    unusual_faults: Vec<&'static str>,
+    hardest_hit: Vec<Part<'a>>,
+}
+
+impl<'a> From<&'a impact::Row> for SinglePoint<'a> {
+    fn from(row: &'a impact::Row) -> Self {
+        Self {
+            target: &row.target.name,
+            unusual_faults: unusual_faults(row).into_iter().map(Fault::name).collect(),
+            hardest_hit: hardest_hit(row.worst().1).map(Part::of).collect(),
+        }
+    }
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -154,8 +182,10 @@ struct Tried<'a> {
 
 #[derive(Serialize, JsonSchema)]
 struct Harm<'a> {
-    target: &'a str,
-    kind: &'static str,
+    #[serde(flatten)]
+    target: Target<'a>,
+    /// Whether the outage is longer, so that only the numbers of lost requests show the harm.
+    longer: bool,
     before: Loss<'a>,
     #[serde(flatten)]
     after: FaultCost<'a>,
@@ -170,8 +200,8 @@ impl<'a> From<&'a impact::Tried> for Tried<'a> {
             result: loss.into(),
             remains: remains.as_ref().map(|(fault, loss)| FaultCost::of(*fault, loss)),
             harm: harm.as_ref().map(|impact::Harm { target, fault, before, after, .. }| Harm {
-                target: &target.name,
-                kind: target.scope.name(),
+                target: target.into(),
+                longer: after.is_longer_outage_than(before),
                 before: before.into(),
                 after: FaultCost::of(*fault, after),
             }),
@@ -209,10 +239,14 @@ struct Part<'a> {
     share_ppm: u32,
 }
 
+impl<'a> Part<'a> {
+    fn of(part: &'a impact::Part) -> Self {
+        Self { name: &part.name, queue: part.is_queue, share_ppm: part.share.as_ppm() }
+    }
+}
+
 impl<'a> From<&'a impact::Loss> for Loss<'a> {
     fn from(loss: &'a impact::Loss) -> Self {
-        let part =
-            |part: &'a impact::Part| Part { name: &part.name, queue: part.is_queue, share_ppm: part.share.as_ppm() };
         Self {
             lost: loss.lost,
             late: loss.late,
@@ -222,8 +256,8 @@ impl<'a> From<&'a impact::Loss> for Loss<'a> {
             share_text: cell(loss.share(), loss),
             share_of_all_text: cell(loss.of_all, loss),
             shares_text: loss.parts.iter().map(|part| (&*part.name, cell(part.share, loss))).collect(),
-            parts: loss.parts.iter().filter(|part| part.stands_out).map(part).collect(),
-            leading_part: loss.leading_part().map(part),
+            parts: loss.parts.iter().filter(|part| part.stands_out).map(Part::of).collect(),
+            leading_part: loss.leading_part().map(Part::of),
             recovers: loss.is_complete.then_some(loss.recovery.is_some()),
             recovery_ns: loss.recovery.filter(|_| loss.is_complete).map(Span::as_nanos),
             latency_p99_ns: loss.p99.map(Span::as_nanos),

@@ -1,9 +1,118 @@
 //! Why a capacity has its limit, in sentences. The command and the site say the same.
 
-use crate::capacity::{Answer, Capacity, Trial};
-use faultlab_core::engine::Share;
+use crate::capacity::{Answer, Capacity, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Trial, Unit};
 use faultlab_core::engine::printable::count;
+use faultlab_core::engine::{Share, Span};
 use faultlab_report::graph::{Cause, Effect, Numbers};
+use faultlab_report::words::short;
+
+/// Says that a run at a value meets the objective with some changes.
+pub type Checked = fn(&str, &[String]) -> Vec<String>;
+
+/// The [`Checked`] of a reader who has no command line.
+pub fn as_sentence(value: &str, changes: &[String]) -> Vec<String> {
+    vec![format!("Checked: a run at {value} meets the objective with `{}`.", changes.join(", "))]
+}
+
+/// All that is said about an answer, below its limit.
+pub fn details(findings: &Capacity, answer: &Answer, checked: Checked) -> Vec<String> {
+    let unit = findings.setting.unit;
+    let mut lines = Vec::from_iter(spread(answer, unit));
+    if let Some(best) = answer.best_failure() {
+        let value = unit.show(best.value);
+        lines.push(match best.report.stats.ok {
+            0 => format!("At {value}, no request succeeds."),
+            _ => format!("It comes nearest at {value}, where {}.", missed(best)),
+        });
+        lines.extend(causes(findings, answer));
+        lines.extend(relief(best, unit, checked));
+    } else if let Some(trial) = answer.failing() {
+        lines.push(format!("At {}, {}.", unit.show(trial.value), missed(trial)));
+        lines.extend(causes(findings, answer));
+        if other_cause(findings, trial).is_none() {
+            lines.extend(relief(trial, unit, checked));
+        }
+        lines.extend(caveats(findings, answer));
+        lines.extend(answer.unseen());
+        lines.extend(answer.fails_again_at().map(|value| format!("The objective also fails at {}.", unit.show(value))));
+    }
+    lines.extend(
+        answer.refused().map(|(value, reason)| format!("The search ends before {}: {reason}.", unit.show(*value))),
+    );
+    lines.extend(cut_short(answer, unit));
+    lines
+}
+
+/// What further runs have shown about the bottleneck.
+fn relief(trial: &Trial, unit: Unit, checked: Checked) -> Vec<String> {
+    let Some(relief) = &trial.relief else { return Vec::new() };
+    let value = unit.show(relief.value);
+    if relief.changes.is_empty() {
+        return vec![format!(
+            "That cause is not confirmed: no setting was found that meets the objective at {value} if it is doubled."
+        )];
+    }
+    checked(&value, &relief.changes)
+}
+
+/// What a run lacks of the objective.
+fn missed(trial: &Trial) -> String {
+    let missed = |name: &str| match trial.report.expectations.iter().find(|bound| bound.name == name) {
+        Some(bound) => match bound.actual.parse::<Span>() {
+            Ok(time) if time > Span::ZERO => format!("{name} is {}", short(time)),
+            _ => format!("{name} is {}", bound.actual),
+        },
+        None if name == PILES_UP => trial.backlog().unwrap_or_default().to_owned(),
+        None if name == GIVES_UP => {
+            let (queue, share) = trial.given_up().unwrap_or_default();
+            format!("{queue} gives up {share} of its messages as dead letters")
+        }
+        None if name == JOBS_FAIL => {
+            let share = trial.failed_jobs().unwrap_or_default();
+            format!("{share} of the requests of batch jobs fail (a bound on `own_failures` would allow that)")
+        }
+        None => format!("{name} is violated"),
+    };
+    let mut all: Vec<String> = trial.unmet().map(missed).collect();
+    let last = all.pop().unwrap_or_default();
+    if all.is_empty() { last } else { format!("{} and {last}", all.join(", ")) }
+}
+
+/// All that is said about the recovery from an overload, below its limit.
+pub fn after_overload(Overload { peak, lasts, watched, .. }: &Overload, answer: &Answer) -> Vec<String> {
+    let method = format!("Without faults, the load was {peak} for {lasts}, and the system had {watched} to recover.");
+    let unit = Unit::Millihertz;
+    [spread(answer, unit), cut_short(answer, unit), Some(method), lost_messages(answer)].into_iter().flatten().collect()
+}
+
+/// A queue that runs out of memory is rid of its backlog, which looks like a quick recovery.
+fn lost_messages(answer: &Answer) -> Option<String> {
+    let remarks = answer.searches()[0].trials.first()?.report.stats.remarks();
+    let lost = remarks.iter().find_map(|remark| remark.counts.get("lost")).filter(|lost| **lost > 0)?;
+    Some(format!("The overload made queues lose {}.", count(*lost, "message")))
+}
+
+/// How far the seeds agree.
+fn spread(answer: &Answer, unit: Unit) -> Option<String> {
+    let (least, most) = answer.interval().filter(|_| answer.searches().len() > 1)?;
+    let found = answer.limits().len();
+    let seeds = if found == answer.searches().len() {
+        count(found as u64, "seed")
+    } else {
+        format!("{found} of {} seeds", answer.searches().len())
+    };
+    Some(match least == most {
+        true => format!("{seeds} agree on it."),
+        false => format!("That is the median of {seeds}, which found {} to {}.", unit.show(least), unit.show(most)),
+    })
+}
+
+fn cut_short(answer: &Answer, unit: Unit) -> Option<String> {
+    let value = unit.show(answer.cut_short_at()?);
+    Some(format!(
+        "The search is incomplete: at {value} a run was stopped before its end. Shorten the duration, or raise limits.events."
+    ))
+}
 
 /// Why the first run beyond the limit misses the objective, or the best run if all do.
 pub fn causes(findings: &Capacity, answer: &Answer) -> Vec<String> {
@@ -18,7 +127,7 @@ pub fn causes(findings: &Capacity, answer: &Answer) -> Vec<String> {
 }
 
 /// The cause of a failing run, if a setting was varied and the load is not to blame.
-pub fn other_cause<'t>(findings: &Capacity, trial: &'t Trial) -> Option<&'t Cause> {
+fn other_cause<'t>(findings: &Capacity, trial: &'t Trial) -> Option<&'t Cause> {
     trial.cause_other_than_load().filter(|_| findings.setting.key.is_some())
 }
 

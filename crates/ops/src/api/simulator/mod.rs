@@ -58,9 +58,9 @@ impl Limits {
 /// | `figure` | `source`, `charts`, `gauges` | `summary` without causes; for charts, a `trace` of faults and roles, and `samples` of operations and counters |
 /// | `sweep` | `source`, `from`, `seeds`, `fail_fast` | `summary`, and the first `failure` |
 /// | `shrink` | `source`, `property`, `runs` | `summary`, and the `text` of the smallest scenario |
-/// | `impact` | `source`, `for`, `cures`, `measured` | `summary`; in `scenarios`, a text for each of its `rows` and `events`, with a variant for each fault and cure |
+/// | `impact` | `source`, `for`, `cures`, `measured` | `summary`, `single_points`, `complete`; in `scenarios`, a text for each of its `rows` and `events`, with a variant for each fault and cure |
 /// | `measure` | `source`, `for`, and `part` such as `[0, 4]` | `measured`: a share of the runs of `impact`, which skips them if it gets them with the same `source` and `for` |
-/// | `capacity` | `source`, `vary`, `seeds` | `summary` |
+/// | `capacity` | `source`, `vary`, `seeds` | `summary`, and the `details` of its three limits in sentences |
 /// | `schema` | `pattern` | its JSON Schema |
 /// | `study` | `name`, `set`, `trials` | what was expected and measured |
 /// | `cap` | `store`, `set` | one store of the CAP laboratory |

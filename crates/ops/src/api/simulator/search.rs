@@ -1,8 +1,8 @@
 //! Requests that take many runs.
 
-use crate::api::answers::{Failure, Ranked, Scenarios, ShrinkProgress, Shrunk, StepProgress, SweepProgress};
+use crate::api::answers::{Explained, Failure, Ranked, Scenarios, ShrinkProgress, Shrunk, StepProgress, SweepProgress};
 use crate::api::refusal::{Refusal, Result};
-use crate::api::results;
+use crate::api::results::{self, limit};
 use crate::impact::{Measured, Row};
 use crate::{self as ops, Control, Loaded, Progress};
 use serde_json::{Value, json};
@@ -73,10 +73,16 @@ pub(super) fn impact(
     let text = |row| Ok(ranking.scenario(row)?.text(&[]));
     let texts = |rows| <[Row]>::iter(rows).map(text).collect::<ops::Result<Vec<String>>>();
     let scenarios = Scenarios { rows: texts(&ranking.rows)?, events: texts(&ranking.events)? };
-    Ok(json!(Ranked { summary: results::impact::Ranking::of(&ranking, None), scenarios }))
+    let summary = results::impact::Ranking::of(&ranking, None);
+    let single_points = ranking.fatal_rows().map(Into::into).collect();
+    Ok(json!(Ranked { summary, scenarios, single_points, complete: ranking.is_complete() }))
 }
 
 pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, control: &mut Control) -> Result {
     let options = ops::capacity::Options { vary, seeds, ..Default::default() };
-    Ok(json!({ "summary": results::capacity::Capacity::of(&ops::capacity(loaded, &options, control)?) }))
+    let found = ops::capacity(loaded, &options, control)?;
+    let explain = |answer| limit::details(&found, answer, limit::as_sentence);
+    let recovery = found.recovery.as_ref().map(|(overload, answer)| limit::after_overload(overload, answer));
+    let details = [Some(explain(&found.healthy)), found.faulty.as_ref().map(explain), recovery];
+    Ok(json!(Explained { summary: results::capacity::Capacity::of(&found), details }))
 }
