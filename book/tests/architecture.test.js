@@ -143,6 +143,14 @@ test('deleting a service keeps the fault that also strikes another', () => {
   assert.deepEqual(parse(deletePart(new System(`config.services = { b = { instances = 2 }, c = {} }\n${faults}`), 'b')).fault.map(({ crash }) => crash), [['c']]);
 });
 
+test('what is unconfirmed stays so under a new name, and goes with its service or call', () => {
+  const system = new System('[config]\nunconfirmed = ["b", "bb", "a -> b", "b -> bb"]\nservices = { a.calls = ["b"], b.calls = ["bb"], bb = {} }\n');
+  const unconfirmed = (text) => parse(text).config.unconfirmed;
+  assert.deepEqual(unconfirmed(rename(system, 'b', 'c')), ['c', 'bb', 'a -> c', 'c -> bb']);
+  assert.deepEqual(unconfirmed(deletePart(system, 'b')), ['bb']);
+  assert.deepEqual(unconfirmed(disconnect(system, 'a', 'b')), ['b', 'bb', 'b -> bb']);
+});
+
 test('a new call of a service goes to its endpoints, and so reaches what they call', () => {
   const services = 'gw = {}\napi = { endpoints = { list = { calls = ["db"] }, order = {} } }\ndb = {}';
   const system = new System(`title = "T"\npattern = "services"\nduration = "1s"\n[config.services]\n${services}\n[workload]\nask = { gw = 1, "api/list" = 3, "api/order" = 1 }\n`);

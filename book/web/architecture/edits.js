@@ -10,6 +10,9 @@ const SELECTORS = ['fault', 'nemesis', 'network', 'regions', 'operation'];
 /** The keys of faults whose list strikes each node alone. In other lists, such as the sides of a partition, each place has its meaning. */
 const TARGET_LISTS = ['crash', 'pause', 'who'];
 
+/** Stands between the two services of a call in `unconfirmed`. */
+const ARROW = ' -> ';
+
 /** A path without the `[[change]]` or variant that it is in. @param {Path} path */
 const inScenario = (path) => (['change', 'variants'].includes(String(path[0])) ? path.slice(2) : path);
 
@@ -106,6 +109,7 @@ function dependant(system, name, path, value) {
     const namesOthers = Array.isArray(list) && list.length > 1 && TARGET_LISTS.includes(String(path.at(-2)));
     return namesOthers ? path : path.slice(0, entry + 1 || undefined);
   }
+  if (keys[1] === 'unconfirmed') return value.split(ARROW).includes(name) ? path : undefined;
   if (keys[0] !== 'config' || keys.length < 4 || serviceIn(value) !== name) return undefined;
   if (keys.at(-1) === 'to') return path.slice(0, -1);
   return ['calls', 'consumer'].includes(keys[keys.length - 1]) ? path : undefined;
@@ -114,12 +118,13 @@ function dependant(system, name, path, value) {
 /** Renames a service or queue, also in calls, faults, changes and variants. @param {System} system @param {string} name @param {string} newName */
 export function rename(system, name, newName) {
   const renamed = (/** @type {string} */ value) => newName + value.slice(name.length);
+  const renamedCall = (/** @type {string} */ value) => value.split(ARROW).map((end) => (end === name ? newName : end)).join(ARROW);
   return rewrite(system.text,
     (path) => (isNameKey(path) && serviceIn(String(path.at(-1))) === name ? renamed(String(path.at(-1))) : undefined),
-    (path, value) => dependant(system, name, path, value) && renamed(value));
+    (path, value) => dependant(system, name, path, value) && (value.includes(ARROW) ? renamedCall : renamed)(value));
 }
 
-/** Removes what names a service, one after the other. @param {System} system @param {string} name @param {(path: Path) => boolean} isMeant */
+/** Removes what names a service, one after the other. @param {System} system @param {string} name @param {(path: Path, value: unknown) => boolean} isMeant */
 function withoutMentions(system, name, isMeant) {
   for (let { text } = system; ;) {
     const document = read(text);
@@ -128,7 +133,7 @@ function withoutMentions(system, name, isMeant) {
       const named = keys.map(({ depth }) => path.slice(0, depth + 1)).filter((key) => isNameKey(key) && serviceIn(String(key.at(-1))) === name);
       return [...named, typeof value === 'string' ? dependant({ parts: system.parts, written: document }, name, path, value) : undefined];
     });
-    const mention = mentions.find((path) => path && isMeant(inScenario(path)));
+    const mention = mentions.find((path) => path && isMeant(inScenario(path), valueAt(document, path)));
     if (!mention) return text;
     text = remove(text, largestEmptied(document, mention));
   }
@@ -154,5 +159,5 @@ export function deletePart(system, name) {
 /** @param {System} system @param {string} from @param {string} to */
 export function disconnect(system, from, to) {
   if (from === USERS) return withoutMentions(withEntries(system), to, (path) => path[0] === 'workload');
-  return withoutMentions(system, to, (path) => path[0] === 'config' && path[2] === from && path.length > 3);
+  return withoutMentions(system, to, (path, value) => value === from + ARROW + to || (path[0] === 'config' && path[2] === from && path.length > 3));
 }
