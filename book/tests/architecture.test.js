@@ -9,6 +9,7 @@ import { launch } from '../generator/browser.js';
 import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { addService, connect, deletePart, disconnect, put, rename } from '../web/architecture/edits.js';
+import { effects } from '../web/architecture/losses.js';
 import { System } from '../web/architecture/system.js';
 
 /** Draws from a seed, with the generator of Park and Miller. */
@@ -161,6 +162,15 @@ test('a new call of a service goes to its endpoints, and so reaches what they ca
   assert.deepEqual([...new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).reached(['*'])], ['*', 'gw', 'api']);
 });
 
+test('the price of a cure compares one endpoint with itself, or counts requests if the outage is longer', () => {
+  const loss = (text, more) => ({ lost: 0, recovers: true, share_ppm: 1, share_text: text, share_of_all_text: '9%', ...more });
+  const before = loss('80%', { lost: 5, shares_ppm: { pay: 1 }, shares_text: { pay: '10%' } });
+  const harm = { target: 'machine-2', kind: 'machine', assumed: 'three machines', fault: 'slow', before, result: loss('90%', { lost: 7, leading_part: { name: 'pay' } }) };
+  const price = (longer) => effects({ faults: {} }, { result: loss('0'), harm: { ...harm, longer } }).slice(1).join(' ');
+  assert.match(price(false), /if one machine is slow, 90% of the requests to pay .* It was 10% before\.$/);
+  assert.match(price(true), /That is 7 requests in place of 5\.$/);
+});
+
 let browser;
 let server;
 after(async () => {
@@ -249,6 +259,13 @@ test('the loss of one endpoint stands apart from that of all requests, and the c
   await press(page, 'Find the capacity');
   await page.locator('dialog', { hasText: 'No service is overloaded' }).waitFor();
   assert.doesNotMatch(await page.locator('dialog').textContent(), /saturates/);
+});
+
+test('a single point of failure names every fault that makes it one', async (t) => {
+  const services = 'web = { instances = 4, workers = 1, calls = ["db"] }\ndb = { instances = 2, time = "20ms" }';
+  const page = await open(t, linkTo(`${HEAD}[config.services]\n${services}\n[workload]\npace = { rate = "40/s" }\n`));
+  await assertRankedAsByCommand(page);
+  await verdict(page, 'if db-1 is slow or db-1 is cut off');
 });
 
 test('what an import has only guessed is a single point of failure once the reader confirms it', async (t) => {

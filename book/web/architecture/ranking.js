@@ -154,7 +154,7 @@ export class RankingView {
   #checklist(key, title, advice, items) {
     const drop = (/** @type {number} */ index) => this.app.edit((system) => put(system, ['config', key], [system.get('config', key)].flat().toSpliced(index, 1)));
     const lines = items.map(({ what, action, label }, index) => html('li', { class: 'fault' }, html('p', {}, what), button(action, { class: 'button', 'aria-label': label }, () => drop(index))));
-    return lines.length > 0 ? [html('h2', {}, title), html('p', { class: 'small' }, advice), html('ul', { class: 'guesses' }, ...lines)] : [];
+    return lines.length > 0 ? [html('h2', {}, title), html('p', { class: 'small' }, advice), html('ul', { class: `guesses ${key}` }, ...lines)] : [];
   }
 }
 
