@@ -9,6 +9,7 @@ import { launch } from '../generator/browser.js';
 import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
 import { addService, connect, deletePart, disconnect, put, rename } from '../web/architecture/edits.js';
+import { effects } from '../web/architecture/losses.js';
 import { System } from '../web/architecture/system.js';
 
 /** Draws from a seed, with the generator of Park and Miller. */
@@ -121,9 +122,12 @@ test('an edit changes what it should, and keeps every other setting and every co
   }
 });
 
+/** The exit code of an answer that is unknown. */
+const UNKNOWN = 4;
+
 const command = (name, text, ...options) => inScratchFolder((folder) => {
   fs.writeFileSync(join(folder, 'scenario.toml'), text);
-  return faultlab([name, join(folder, 'scenario.toml'), '--no-files', ...options]);
+  return faultlab([name, join(folder, 'scenario.toml'), '--no-files', ...options], name === 'capacity' ? [UNKNOWN] : []);
 });
 
 test('renaming and deleting leave faults and variants that the simulator accepts', () => {
@@ -140,6 +144,14 @@ test('deleting a service keeps the fault that also strikes another', () => {
   assert.deepEqual(parse(deletePart(new System(`config.services = { b = { instances = 2 }, c = {} }\n${faults}`), 'b')).fault.map(({ crash }) => crash), [['c']]);
 });
 
+test('what is unconfirmed stays so under a new name, and goes with its service or call', () => {
+  const system = new System('[config]\nunconfirmed = ["b", "bb", "a -> b", "b -> bb"]\nservices = { a.calls = ["b"], b.calls = ["bb"], bb = {} }\n');
+  const unconfirmed = (text) => parse(text).config.unconfirmed;
+  assert.deepEqual(unconfirmed(rename(system, 'b', 'c')), ['c', 'bb', 'a -> c', 'c -> bb']);
+  assert.deepEqual(unconfirmed(deletePart(system, 'b')), ['bb']);
+  assert.deepEqual(unconfirmed(disconnect(system, 'a', 'b')), ['b', 'bb', 'b -> bb']);
+});
+
 test('a new call of a service goes to its endpoints, and so reaches what they call', () => {
   const services = 'gw = {}\napi = { endpoints = { list = { calls = ["db"] }, order = {} } }\ndb = {}';
   const system = new System(`title = "T"\npattern = "services"\nduration = "1s"\n[config.services]\n${services}\n[workload]\nask = { gw = 1, "api/list" = 3, "api/order" = 1 }\n`);
@@ -148,6 +160,15 @@ test('a new call of a service goes to its endpoints, and so reaches what they ca
   assert.ok(JSON.parse(command('run', behind, '--json')).services.find(({ name }) => name === 'db').requests > 0);
   assert.deepEqual(plain(parse(connect(new System(disconnect(system, '*', 'api')), '*', 'api'))).workload.ask, { gw: 1, 'api/list': 1, 'api/order': 1 });
   assert.deepEqual([...new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).reached(['*'])], ['*', 'gw', 'api']);
+});
+
+test('the price of a cure compares one endpoint with itself, or counts requests if the outage is longer', () => {
+  const loss = (text, more) => ({ lost: 0, recovers: true, share_ppm: 1, share_text: text, share_of_all_text: '9%', ...more });
+  const before = loss('80%', { lost: 5, shares_ppm: { pay: 1 }, shares_text: { pay: '10%' } });
+  const harm = { target: 'machine-2', kind: 'machine', assumed: 'three machines', fault: 'slow', before, result: loss('90%', { lost: 7, leading_part: { name: 'pay' } }) };
+  const price = (longer) => effects({ faults: {} }, { result: loss('0'), harm: { ...harm, longer } }).slice(1).join(' ');
+  assert.match(price(false), /if one machine is slow, 90% of the requests to pay .* It was 10% before\.$/);
+  assert.match(price(true), /That is 7 requests in place of 5\.$/);
 });
 
 let browser;
@@ -188,7 +209,9 @@ async function assertRankedAsByCommand(page) {
   ]));
   assert.ok(expected.length > 0);
   assert.deepEqual(shown, expected);
-  const points = /Single points of failure: (.*)/.exec(printed)[1].replace(/ \(.*?\)/g, '').split(', ').filter((name) => name !== 'none');
+  const statement = /Single points of failure: (.*(?:\n.+)*)/.exec(printed)[1].replace(/\s+/g, ' ');
+  const points = statement.replace(/ \(.*?\)/g, '').split(/, |\. If the import has guessed right: /).filter((name) => !['none', 'unknown'].includes(name));
+  assert.equal(await page.locator('#verdict h1').textContent() === 'Single points of failure: unknown', statement.startsWith('unknown'));
   assert.deepEqual((await page.locator('#verdict button').allTextContents()).map((text) => /^(?:if )?(\S+)/.exec(text)[1]), points);
 }
 
@@ -237,6 +260,42 @@ test('the loss of one endpoint stands apart from that of all requests, and the c
   await page.locator('dialog', { hasText: 'No service is overloaded' }).waitFor();
   assert.doesNotMatch(await page.locator('dialog').textContent(), /saturates/);
 });
+
+test('a single point of failure names every fault that makes it one', async (t) => {
+  const services = 'web = { instances = 4, workers = 1, calls = ["db"] }\ndb = { instances = 2, time = "20ms" }';
+  const page = await open(t, linkTo(`${HEAD}[config.services]\n${services}\n[workload]\npace = { rate = "40/s" }\n`));
+  await assertRankedAsByCommand(page);
+  await verdict(page, 'if db-1 is slow or db-1 is cut off');
+});
+
+test('what an import has only guessed is a single point of failure once the reader confirms it', async (t) => {
+  const services = 'web = { instances = 4, calls = ["db"] }\ndb = {}';
+  const page = await open(t, linkTo(`${HEAD}[config]\nunconfirmed = ["db", "web -> db"]\n[config.services]\n${services}\n[workload]\npace = { rate = "20/s" }\n`));
+  await assertRankedAsByCommand(page);
+  assert.equal(await page.locator('#verdict').textContent(), 'Single points of failure: unknownIf the import has guessed right:db');
+  await press(page, 'Confirm: db');
+  await verdict(page, '1 single point of failure');
+  await assertRankedAsByCommand(page);
+  assert.deepEqual(parse(await textOf(page)).config.unconfirmed, ['web -> db']);
+});
+
+for (const [service, answer, reason] of [
+  ['workers = 1, time = "100ms"', /^up to [2-5]/, /latency_p99 is/],
+  ['workers = 4, time = "200ms"', /^up to /, /latency_p99 is [^]*No service saturates/],
+  ['workers = 1, time = "2s"', /^unknown$/, /That cause is not confirmed/],
+]) {
+  test(`the capacity of a service with ${service} has the command's sentences`, async (t) => {
+    const text = `${HEAD}[config.services]\napp = { ${service} }\n[workload]\npace = { rate = "50/s" }\n[expect]\nlatency_p99 = "<= 300ms"\n`;
+    const page = await open(t, linkTo(text));
+    await press(page, 'Find the capacity');
+    await page.locator('dialog:has(section):not(:has(progress))').waitFor();
+    assert.match(await page.locator('dialog strong').first().textContent(), answer);
+    const shown = (await page.locator('dialog section p').allTextContents()).join(' ');
+    assert.match(shown, reason);
+    const printed = command('capacity', text).split('\n\n').filter((block) => /^(?:Without faults|After an overload):/.test(block));
+    assert.equal(shown, printed.map((block) => block.replace(/.*/, '')).join('').replace(/--set (.*)/, '$1.').replace(/\s+/g, ' ').trim());
+  });
+}
 
 test('a form shows what the text means, also for a table and for a line that changes two calls', async (t) => {
   const services = 'a = { calls = ["b", { to = "c", breaker = { failures = 3, rest = "2s" } }, "b"] }\nb = { cores = 1, wait = "4ms" }\nc = {}';
