@@ -165,7 +165,7 @@ fn each_file_has_its_own_folder_and_variables() {
         let ran = place.run(&["import", path, "--no-check"]);
         let table = ran.out.parse().unwrap();
         for (key, value) in
-            [("api.instances", "8"), ("api.calls", "['db']"), ("web.instances", "5"), ("web.cpu_limit", "'3000m'")]
+            [("api.instances", "8"), ("api.calls", "['db']"), ("web.instances", "5"), ("web.cpu_limit", "3")]
         {
             assert_at(&table, &format!("config.services.{key}"), value);
         }
