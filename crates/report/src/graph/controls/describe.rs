@@ -86,6 +86,10 @@ fn targets(graph: &CallGraph, culprit: &Culprit, guilty: &[&str]) -> Vec<Cause> 
     let faults = [culprit.fault];
     let struck = Vec::from_iter(occurrences(graph, &faults).flat_map(|(_, target)| target.services.clone()));
     let mut seen = Vec::from_iter(graph.causes.iter().filter(|cause| struck.contains(&cause.service)).cloned());
+    // A partition also parts its target from what that calls, but few requests get so far.
+    if occurrences(graph, &faults).all(|(_, target)| target.health == Some(Health::CutOff)) {
+        seen.order_by_key(|cause| Reverse(graph.nodes[cause.service].total.cut));
+    }
     if seen.is_empty() {
         // Callers come first, so the last is the deepest.
         let service = struck.iter().copied().max_by_key(|service| graph.nodes[*service].total.cut);
