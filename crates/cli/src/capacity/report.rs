@@ -55,9 +55,11 @@ pub(super) fn limit(answer: &Answer, unit: Unit) -> String {
         }
         (Some((limit, _)), _) => format!("up to {}", unit.show(limit)),
         (None, Some(Edge::Always(_))) => format!("the objective holds {}", tried(answer, unit)),
-        (None, Some(_)) if answer.is_unknown() => format!("unknown; the objective fails {}", tried(answer, unit)),
-        (None, Some(_)) => format!("the objective fails {}", tried(answer, unit)),
-        (None, None) => "unknown, because the first run was stopped before its end".to_owned(),
+        (None, Some(Edge::Never(_))) if answer.is_unknown() => {
+            format!("unknown; the objective fails {}", tried(answer, unit))
+        }
+        (None, Some(Edge::Never(_))) => format!("the objective fails {}", tried(answer, unit)),
+        (None, _) => unknown(answer),
     }
 }
 
@@ -76,8 +78,14 @@ fn recovery(answer: &Answer) -> String {
         (None, Some(Edge::Never(rate))) if !answer.is_unknown() => {
             format!("it does not recover in time, not even at {}", Unit::Millihertz.show(rate))
         }
-        _ => "unknown, because the run was stopped before its end".to_owned(),
+        _ => unknown(answer),
     }
+}
+
+/// Any other reason follows in the details or the notes.
+fn unknown(answer: &Answer) -> String {
+    let is_stopped = answer.cut_short_at().is_some();
+    if is_stopped { "unknown, because a run was stopped before its end" } else { "unknown" }.to_owned()
 }
 
 /// Each answer about the objective, with its name.

@@ -216,7 +216,7 @@ fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, String)> {
 fn summary(comparison: &Comparison) -> String {
     match comparison.worse.len() as u64 {
         _ if comparison.without_faults.is_some() => "it is worse even without a fault".to_owned(),
-        0 if !comparison.undecided.is_empty() => "further seeds could not tell a difference from chance".to_owned(),
+        0 if !comparison.undecided.is_empty() => "the runs could not decide whether it is worse".to_owned(),
         0 if comparison.is_complete && comparison.mended.is_some() => "it works again".to_owned(),
         0 if comparison.is_complete => "no failure costs more than before".to_owned(),
         0 => "some runs reached their limit of events".to_owned(),

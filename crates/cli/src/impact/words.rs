@@ -133,7 +133,7 @@ pub(super) fn effect(row: &Row, tried: &Tried) -> String {
     let uncured = row.worst().1;
     if uncured.is_longer_outage_than(&tried.loss) && tried.loss.lost > 0 {
         text += &format!(
-            ", for a shorter time ({} in place of {})",
+            ", with a quicker recovery ({} in place of {})",
             count(tried.loss.lost, "request"),
             thousands(uncured.lost)
         );

@@ -211,7 +211,8 @@ impl Answer {
     pub fn is_unknown(&self) -> bool {
         match self.edge() {
             Some(Edge::Never(_)) => self.cut_short_at().is_some() || self.0[0].lacks_requests,
-            edge => edge.is_none(),
+            Some(Edge::Always(_)) => false,
+            _ => self.median().is_none(),
         }
     }
 
@@ -222,11 +223,20 @@ impl Answer {
         limits
     }
 
-    /// The median of the [`limits`](Self::limits), which is the answer in one number. Of two in the middle it is the safer one.
+    /// The median of the [`limits`](Self::limits), which is the answer in one number. Of two in the middle it is the safer one. A seed
+    /// under which every value has failed counts as the least favourable.
     pub fn median(&self) -> Option<(u64, &Search)> {
-        let limits = self.limits();
-        let is_minimum = self.edge().and_then(Edge::side) == Some(Side::Above);
-        limits.get(limits.len().saturating_sub(usize::from(!is_minimum)) / 2).copied()
+        let mut limits = self.limits();
+        if self.edge().and_then(Edge::side) == Some(Side::Above) {
+            limits.reverse();
+        }
+        let failed = self.0.iter().filter(|search| matches!(search.edge, Some(Edge::Never(_)))).count();
+        limits.get(((failed + limits.len()).saturating_sub(1) / 2).checked_sub(failed)?).copied()
+    }
+
+    /// Takes back what too short runs have found.
+    pub(super) fn withdraw(&mut self) {
+        self.0.iter_mut().for_each(|search| search.edge = None);
     }
 
     /// Of several answers to one question, the one that allows least has the lowest.

@@ -246,6 +246,17 @@ fn judge_samples(healthy: &mut Answer, faulty: Option<&mut Answer>, situation: &
         .extend(lengthened.map(|time| format!("A run at the limit lasts {time}, so that it has enough requests.")));
     let is_saturated = healthy.best_failure().and_then(|trial| trial.report.graph()?.saturated()).is_some();
     for answer in [healthy].into_iter().chain(faulty) {
+        let Some(shown) = answer.failing().or(answer.best_failure()) else { continue };
+        let (duration, requests) = (shown.report.duration, shown.report.stats.invoked);
+        // A queue takes a while to fill, so short runs bear more load than the longer ones without faults have shown.
+        let is_short = lengthened.is_some_and(|time| duration < time / 2);
+        let is_too_high = is_short && answer.median().zip(limit).is_some_and(|(own, limit)| own.0 > limit + limit / 10);
+        if requests < question::FEWEST || is_too_high {
+            answer.withdraw();
+            situation.notes.push(format!(
+                "Near the limit a run of {duration} has too few requests to be judged. A longer duration would decide."
+            ));
+        }
         if let Some(Edge::Never(lowest)) = answer.edge()
             && limit.map_or(is_saturated, |limit| limit < lowest)
         {

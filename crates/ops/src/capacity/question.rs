@@ -14,7 +14,7 @@ use faultlab_experiment::Count;
 use faultlab_scenario::{Limit, PropertyReport, RunOptions, RunReport, Status};
 
 /// A search does not lower the rate to fewer requests than this in a run. So few could meet an objective by chance.
-const FEWEST: u64 = 100;
+pub(super) const FEWEST: u64 = 100;
 
 /// How often a search in which all values fail halves the gaps between them.
 const HALVINGS: usize = 4;

@@ -121,7 +121,7 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     let zones = subject.places("zone").unwrap_or(1);
     let instances = subject.services().filter_map(|(name, _)| subject.instances(name));
     // Enough that no machine has two instances of a service, unless these are pinned to it.
-    let pinned = subject.services().filter_map(|(_, it)| Some(it.machine? as usize));
+    let pinned = subject.last_pinned_machine();
     let machines = instances.chain(pinned).fold(USUAL_PLACES, usize::max).next_multiple_of(zones);
     let has_one_zone = subject.has_one_zone();
     let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
@@ -130,8 +130,9 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
         let Ok(spread) = subject.with(&setup) else { return };
         let numbers = spread.unlike_places(scope.name());
         let all = numbers.into_iter().filter_map(|number| targets::place(&spread, scope, number));
+        let whose = if pinned.is_some() { "that are not pinned" } else { "of each service" };
         let assumed = Some(format!(
-            "the instances of each service are spread over {count} {}s, and the one that loses most requests is shown",
+            "the instances {whose} are spread over {count} {}s, and the one that loses most requests is shown",
             scope.name()
         ));
         let assume = |target| Target { assumed: assumed.clone(), setup: setup.clone(), ..target };

@@ -207,7 +207,6 @@ impl<'r, 'c> Runner<'r, 'c> {
         for row in all {
             let target = grown(&row.target).filter(|_| !row.worst().0.is_long_absence()).unwrap_or(&row.target);
             for (fault, before) in row.faults().filter(|(_, loss)| loss.is_complete && !loss.is_lasting()) {
-                let is_own = target.file == own.file;
                 let strains = match (target.scope, fault) {
                     (_, Fault::Peak) => true,
                     (_, Fault::Rollout) => is_near(target),
@@ -215,7 +214,7 @@ impl<'r, 'c> Runner<'r, 'c> {
                     (Scope::Zone | Scope::Machine, Fault::Crash | Fault::CutOff) => is_near(target),
                     _ => false,
                 };
-                if !is_own && (strains || is_near(target) || is_behind(target)) {
+                if strains || is_near(target) || is_behind(target) {
                     neighbours.push((target, fault, before, strains));
                 }
             }

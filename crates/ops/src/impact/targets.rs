@@ -297,7 +297,8 @@ pub(super) fn of(subject: &Subject, every_instance: bool) -> Vec<Target> {
     }
     targets.iter_mut().for_each(|target| target.is_unconfirmed = subject.is_unconfirmed(&target.services[0].name));
     let zones = subject.places("zone").filter(|zones| *zones > 1).unwrap_or(0);
-    for (scope, count) in [(Scope::Zone, zones), (Scope::Machine, subject.places("machine").unwrap_or(0))] {
+    let machines = subject.places("machine").or(subject.last_pinned_machine()).unwrap_or(0);
+    for (scope, count) in [(Scope::Zone, zones), (Scope::Machine, machines)] {
         targets.extend((1..=count).filter_map(|number| place(subject, scope, number)));
     }
     targets

@@ -17,6 +17,11 @@ impl Subject {
         count.map(|count| count as usize)
     }
 
+    /// The highest number of a machine to which a service is pinned. Such machines exist even if the file does not count them.
+    pub(crate) fn last_pinned_machine(&self) -> Option<usize> {
+        self.services().filter_map(|(_, service)| Some(service.machine? as usize)).max()
+    }
+
     /// Whether the user has written that all runs in one zone. A file that says nothing may have any number.
     pub(crate) fn has_one_zone(&self) -> bool {
         self.config.zones == 1 && get(&self.written, &["config", "zones"]).is_some()

@@ -102,6 +102,7 @@ fn spread(answer: &Answer, unit: Unit) -> Option<String> {
         format!("{found} of {} seeds", answer.searches().len())
     };
     Some(match least == most {
+        _ if answer.median().is_none() => format!("Only {seeds} found a limit."),
         true => format!("{seeds} agree on it."),
         false => format!("That is the median of {seeds}, which found {} to {}.", unit.show(least), unit.show(most)),
     })

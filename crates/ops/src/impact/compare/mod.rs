@@ -44,7 +44,7 @@ pub struct Comparison {
     pub renamed: Vec<(String, String)>,
     /// The changes whose effect the comparison may not show.
     pub notes: Vec<String>,
-    /// What may have become worse, where further seeds could not tell that from chance.
+    /// What may have become worse, where the runs could not decide that.
     pub undecided: Vec<String>,
     /// Whether all runs of both versions came to their end.
     pub is_complete: bool,
@@ -105,11 +105,12 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     let renamed = renamed(&Subject::of(new)?, &Subject::of(old)?);
     let [after, before] = experiments(new, old, &renamed, options)?;
     let has_growth = after.subject.has_autoscaler() || before.subject.has_autoscaler();
-    let (declined, undecided) = match decline(&after, &before, &|name| old_name(name, &renamed))? {
+    let (declined, mut undecided) = match decline(&after, &before, &|name| old_name(name, &renamed))? {
         Some(Decline::Confirmed(how)) => (Some(how), Vec::new()),
         Some(Decline::Undecided(what)) => (None, vec![what]),
         None => (None, Vec::new()),
     };
+    undecided.extend(notes::unexplained_absences(&after.subject, &before.subject, &renamed));
     let cause = after.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
     let declined = declined.or_else(|| newly_strained(&after, &before, &renamed));
     let mut comparison = Comparison {

@@ -6,7 +6,7 @@ use crate::changes::{all_named, get};
 use crate::impact::experiment::Experiment;
 use crate::impact::{Ranking, Row, Scope};
 use crate::what_if::Subject;
-use faultlab_architecture::Guessed;
+use faultlab_architecture::{Guessed, Service};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
 use toml::{Table, Value};
@@ -18,10 +18,9 @@ const NO_CONCERN: [&str; 7] = ["startup", "failover", "pre_stop", "grace", "rele
 pub(super) fn of_files(new: &Experiment, old: &Experiment, renamed: &[(String, String)]) -> Vec<String> {
     let looser = looser_objective(new, old);
     let old = &old.subject;
-    let is_gone = |name: &&str| new.subject.services().all(|(own, _)| old_name(own, renamed) != *name);
-    let gone = old.services().map(|(name, _)| name).filter(is_gone);
-    let mut notes: Vec<String> =
-        gone.map(|name| format!("{name} is gone. Check that nothing needs it any more.")).collect();
+    let gone = gone(&new.subject, old, renamed).filter(|(_, service)| service.origin.is_none());
+    let mut notes =
+        Vec::from_iter(gone.map(|(name, _)| format!("{name} is gone. Check that nothing needs it any more.")));
     let is_written = |kind: &str| get(&new.subject.written, &["config", &format!("{kind}s")]).is_some();
     let dropped = ["zone", "machine"].into_iter().filter(|kind| old.places(kind) > Some(1) && !is_written(kind));
     notes.extend(
@@ -48,6 +47,22 @@ pub(super) fn of_files(new: &Experiment, old: &Experiment, renamed: &[(String, S
         }
     }
     notes
+}
+
+/// The services that only the old version has.
+fn gone<'o>(
+    new: &Subject,
+    old: &'o Subject,
+    renamed: &[(String, String)],
+) -> impl Iterator<Item = (&'o str, &'o Service)> {
+    old.services().filter(|(name, _)| new.services().all(|(own, _)| old_name(own, renamed) != *name))
+}
+
+/// An import leaves out the calls to a service that no longer runs, so their failures do not show.
+pub(super) fn unexplained_absences(new: &Subject, old: &Subject, renamed: &[(String, String)]) -> Vec<String> {
+    let imported = gone(new, old, renamed).filter(|(_, service)| service.origin.is_some());
+    let doubt = |(name, _)| format!("{name} is gone, and an import cannot tell whether something still needs it.");
+    imported.map(doubt).collect()
 }
 
 /// What the two rankings show.

@@ -37,7 +37,7 @@ pub(super) fn of<'r>(
             let rows = ranking.rows.iter().chain(&ranking.assumed_places);
             rows.filter(|row| row.target.scope == scope).collect::<Vec<_>>()
         });
-        let is_assumed = |rows: &[&Row]| rows.iter().any(|row| !row.target.setup.is_empty());
+        let is_assumed = |rows: &[&Row]| rows.iter().all(|row| !row.target.setup.is_empty());
         let place = scope.name();
         let is_newly_declared = is_assumed(&old) && !is_assumed(&new);
         // A zone is no new danger only because a file declares it.
@@ -54,7 +54,7 @@ pub(super) fn of<'r>(
             notes.push(format!("The old version has no `{place}s`, so its instances are taken to be spread evenly."));
         }
         // Once instances have moved, the number of a machine says nothing about what it held before.
-        match has_moved || new[0].target.assumed.is_some() {
+        match has_moved || new.iter().any(|row| row.target.assumed.is_some()) {
             true => pairs.push(Pair { is_shifted: has_moved && is_assumed(&new), is_summary: true, new, old }),
             false => pairs.extend(new.into_iter().map(|row| single(row, &before.rows))),
         }
