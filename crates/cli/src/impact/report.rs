@@ -28,9 +28,17 @@ pub(super) fn text(cx: &Context, ranking: &Ranking, folder: Option<&Path>, is_ve
     out
 }
 
-/// The same for an assistant, which cannot open the page for the lines of a cure.
+/// The same for an assistant, followed by the lines of each cure and the notes. It cannot ask for `--verbose`.
 pub(crate) fn with_cures(ranking: &Ranking) -> String {
-    detailed(ranking, SHOWN, layout::width()).terminal(layout::width())
+    let width = layout::width();
+    let mut rest = vec![Block::Cards(cures(ranking, 1, width))];
+    rest.extend(facts(words::remarks(ranking).into_iter().filter(is_aside).collect()));
+    screen(ranking).terminal(width) + "\n" + &Document(rest).terminal(width)
+}
+
+/// Whether a remark leaves the meaning of the numbers as it is.
+fn is_aside((about, _): &(&str, String)) -> bool {
+    ["Assumed", "Note"].contains(about)
 }
 
 pub(super) fn markdown(ranking: &Ranking, is_verbose: bool) -> String {
@@ -52,8 +60,7 @@ fn screen(ranking: &Ranking) -> Document {
     };
     let tried = ranking.rows.iter().filter(|row| !row.cures.is_empty());
     blocks.push(Block::Cards(tried.take(CURES_ON_SCREEN).map(card).collect()));
-    let (others, mut remarks): (Vec<_>, Vec<_>) =
-        words::remarks(ranking).into_iter().partition(|(about, _)| ["Assumed", "Note"].contains(about));
+    let (others, mut remarks): (Vec<_>, Vec<_>) = words::remarks(ranking).into_iter().partition(is_aside);
     remarks.extend(ranking.missed.iter().map(|missed| ("Objective", format!("Even without a fault, {missed}."))));
     let notes = count(others.len() as u64, "note");
     remarks.push(("More", format!("--verbose adds rollouts and peaks, the lines of each cure, and {notes}.")));
