@@ -51,9 +51,15 @@ fn share_slower_than(time: f64, workers: u32, load: f64) -> f64 {
 #[ignore = "long"]
 fn the_capacity_of_a_queue_is_that_of_the_formula_at_any_rate() {
     // Workers, the mean time of work in microseconds, the bound on the p99 in such times, and the rate in the file.
-    for (workers, work, bound, rate) in
-        [(1, 4_000_000, 20, "5000/s"), (4, 200_000, 8, "0.1/s"), (10, 10_000, 6, "50/s")]
-    {
+    for (workers, work, bound, rate) in [
+        (1, 3_800_000, 20, "100/s"),
+        (2, 1_000_000, 10, "3000/s"),
+        (1, 100_000, 15, "0.2/s"),
+        (4, 50_000, 8, "1/s"),
+        (10, 10_000, 7, "20000/s"),
+        (2, 500, 12, "10/s"),
+        (10, 400, 6, "0.5/s"),
+    ] {
         let file = format!(
             "title = 'T'\npattern = 'services'\nduration = '20s'\nnetwork.latency = '1us'\n\
              config.services.api = {{ workers = {workers}, queue = 100000, time.mean = '{work}us' }}\n\

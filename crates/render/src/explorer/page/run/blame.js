@@ -6,5 +6,5 @@ import { recognised, t } from '../text/gettext.js';
 /** What stands between backticks is code. @param {WeakSetting} weak */
 export function blameWords({ setting, reason, cure, replay = '' }) {
   const words = (/** @type {string} */ text) => recognised('cures', text);
-  return [t`The setting ${words(setting)} gives this up: ${words(reason)}.`, t`Cure: ${words(cure)}.`, ...replay.split(/(?<=\.) (?=[A-Z])/).map(words)].join(' ').trim();
+  return [t`The setting ${words(setting)} gives this up: ${words(reason)}.`, cure && t`Cure: ${words(cure)}.`, ...replay.split(/(?<=\.) (?=[A-Z])/).map(words)].filter(Boolean).join(' ');
 }
