@@ -32,6 +32,7 @@ pub(crate) fn trials(root: &Path) -> Vec<Trial> {
     trials
 }
 
+#[expect(clippy::disallowed_methods, reason = "the variable only chooses which names are tried")]
 fn check(folder: &Path, names: &str, has_caller: bool) -> Result<()> {
     let names = Vec::from_iter(names.split_whitespace());
     let mut seed: u64 = std::env::var("FAULTLAB_RENAMING_SEED").map_or(Ok(1), |seed| seed.parse())?;
