@@ -224,7 +224,7 @@ fn a_long_crash_that_reaches_the_limit_of_events_is_no_pass() {
     );
     let tolerating = ["impact", "s.toml", "--for", "2s", "--cures", "0", "--no-files", "--tolerate", "100%"];
     place.run(&tolerating).exits(code::PASSED);
-    let ran = place.run(&[&tolerating[..], &["--set", "limits.events=100000"]].concat()).exits(code::UNKNOWN);
+    let ran = place.run(&[&tolerating[..], &["--set", "limits.events=100000", "-v"]].concat()).exits(code::UNKNOWN);
     assert_eq!(
         ran.out.lines().filter(|line| line.contains(" ? ")).count(),
         2,

@@ -190,21 +190,6 @@ fn calls_to<'v>(value: &'v mut Value, name: &str) -> Vec<&'v mut Value> {
     }
 }
 
-/// The `calls` of all services and endpoints, each with the name of its service and with its key.
-pub(crate) fn lists_of_calls(file: &Table) -> Vec<(&str, String, &Value)> {
-    let mut lists = Vec::new();
-    for (service, settings) in entries(get(file, &["config", "services"])) {
-        let path = format!("config.services.{}", Document::key(service));
-        let endpoints = entries(settings.get("endpoints"));
-        let endpoints =
-            endpoints.map(|(name, settings)| (format!("{path}.endpoints.{}", Document::key(name)), settings));
-        for (path, settings) in [(path.clone(), settings)].into_iter().chain(endpoints) {
-            lists.extend(settings.get("calls").map(|calls| (service.as_str(), format!("{path}.calls"), calls)));
-        }
-    }
-    lists
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

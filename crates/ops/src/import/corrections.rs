@@ -98,7 +98,7 @@ struct Misfit {
 
 /// A table that names a call which a list does not have has taken the place of that list.
 fn unknown_call(before: &Table, after: &Table) -> Option<Misfit> {
-    changes::lists_of_calls(after).into_iter().find_map(|(caller, key, calls)| {
+    lists_of_calls(after).into_iter().find_map(|(caller, key, calls)| {
         let keys = changes::keys(&key)?;
         let is_known = |name| get(before, &keys.iter().chain([name]).map(String::as_str).collect::<Vec<_>>()).is_some();
         let (name, _) = entries(Some(calls)).find(|(name, _)| !is_known(*name))?;
@@ -144,7 +144,7 @@ fn stale_endpoint(before: &Table, after: &Table) -> Option<Misfit> {
 
 fn arrows(file: &Table) -> OrderedSet<String> {
     let mut arrows = OrderedSet::new();
-    for (caller, _, list) in changes::lists_of_calls(file) {
+    for (caller, _, list) in lists_of_calls(file) {
         arrows.extend(changes::calls(list).into_iter().flat_map(changes::targets).map(|to| format!("{caller} → {to}")));
     }
     arrows
@@ -154,9 +154,9 @@ fn arrows(file: &Table) -> OrderedSet<String> {
 /// notice that a timeout in the user's files has changed.
 fn policies(imported: &Imported, before: &Table, after: &Table) -> Vec<String> {
     const OF_THE_CALL_ITSELF: [&str; 5] = ["to", "one_of", "share", "times", "optional"];
-    let lists = changes::lists_of_calls(before);
+    let lists = lists_of_calls(before);
     let mut kept = Vec::new();
-    for (_, key, new) in changes::lists_of_calls(after) {
+    for (_, key, new) in lists_of_calls(after) {
         let old = lists.iter().find(|(_, own, _)| *own == key).map_or(Vec::new(), |(.., old)| changes::calls(old));
         for new in changes::calls(new) {
             let targets = changes::targets(new);
@@ -193,7 +193,7 @@ fn replaced(corrections: &DeTable, imported: &Table, text: &str) -> Vec<String> 
 
 /// Whether anything asks a service or an endpoint such as `shop/pay`, or the service calls another.
 fn takes_part(file: &Table, target: &str) -> bool {
-    let lists = changes::lists_of_calls(file);
+    let lists = lists_of_calls(file);
     let called = lists.iter().flat_map(|(.., list)| changes::calls(list)).flat_map(changes::targets);
     let asked = entries(get(file, &["workload", "ask"])).map(|(name, _)| name.as_str());
     let consumers = entries(get(file, &["config", "queues"])).filter_map(|(_, queue)| queue.get("consumer")?.as_str());
@@ -217,4 +217,19 @@ fn find_headers(value: &Spanned<DeValue>, text: &str, found: &mut Vec<usize>) {
         DeValue::Array(list) => list.iter().for_each(|inner| find_headers(inner, text, found)),
         _ => {}
     }
+}
+
+/// The `calls` of all services and endpoints, each with the name of its service and with its key.
+fn lists_of_calls(file: &Table) -> Vec<(&str, String, &Value)> {
+    let mut lists = Vec::new();
+    for (service, settings) in entries(get(file, &["config", "services"])) {
+        let path = format!("config.services.{}", Document::key(service));
+        let endpoints = entries(settings.get("endpoints"));
+        let endpoints =
+            endpoints.map(|(name, settings)| (format!("{path}.endpoints.{}", Document::key(name)), settings));
+        for (path, settings) in [(path.clone(), settings)].into_iter().chain(endpoints) {
+            lists.extend(settings.get("calls").map(|calls| (service.as_str(), format!("{path}.calls"), calls)));
+        }
+    }
+    lists
 }
