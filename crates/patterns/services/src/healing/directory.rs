@@ -10,8 +10,8 @@
 //! Either of two rules prevents it. The directory itself compares at the moment of the write ([`compare`]), or it never deletes what is in use
 //! ([`spare`]).
 //!
-//! [`compare`]: super::settings::Directory::compare
-//! [`spare`]: super::settings::Directory::spare
+//! [`compare`]: crate::config::healing::Directory::compare
+//! [`spare`]: crate::config::healing::Directory::spare
 
 use super::{Plan, Talk};
 use crate::config::healing::Directory as Table;
