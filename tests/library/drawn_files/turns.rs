@@ -27,6 +27,7 @@ const NEEDS: &[(&str, &str)] = &[
     ("*.idle_timeout", "config.calls.pool = 4"),
     ("*.known_after", "config.services.shop.probe = '1s'"),
     ("*.load", "workload.ask.shop = 1\nconfig.services.shop.load.rate = '10/s'"),
+    ("*.machines", "config = { zones = 1, machines = 6, services.shop.instances = 1 }"),
     ("*.weights", "config.calls.balancer = 'weighted-round-robin'\nconfig.services.shop.instances = 2"),
     ("database.reads", "config.services.shop = { instances = 2, endpoints.shop = {} }\nworkload.ask.'shop/shop' = 1"),
     ("healing.owner", "config.services.shop = { scale = 4, healing.runbooks.shop.action = 'scale-up' }"),

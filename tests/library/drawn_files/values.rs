@@ -33,6 +33,7 @@ impl Schema {
             "Size" => return Some(rng.one_of(&["1kB", "100kB", "10MB"]).into()),
             "Bandwidth" => return Some(rng.one_of(&["100kB/s", "10MB/s"]).into()),
             "Cores" => return Some(rng.one_of(&[1, 2, 8]).into()),
+            "Amount" => return Some(value(rng.one_of(&["1", "2", "'50%'"]))),
             "BreakerWindow" => return Some(rng.one_of(&["1s", "10s"]).into()),
             "When" => return Some(rng.one_of(&["errors > 5%", "errors > 50%"]).into()),
             "Pace" => return Some(pace(default, rng)),
@@ -94,6 +95,7 @@ impl Schema {
             "members" if setting["items"]["type"] == "string" => Some(value("['n1', 'n2', 'n4']")),
             "reads" if setting["items"]["type"] == "string" => Some(value("['shop']")),
             "owner" => Some(rng.one_of(&["shop", "scale"]).into()),
+            "unconfirmed" => Some(value("['shop']")),
             "origin" => Some("Deployment/shop".into()),
             _ => self.draw(setting, rng),
         }
