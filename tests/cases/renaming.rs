@@ -1,4 +1,4 @@
-//! Renaming a service that is no known product changes nothing else in an import.
+//! Renaming a service that is not a known product changes nothing else in an import.
 //!
 //! Each service in the inputs of the cases gets a neutral name, and then some drawn ones. The results must be the same.
 

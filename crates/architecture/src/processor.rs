@@ -17,7 +17,7 @@ impl Cores {
     pub const TWO: Self = Self(2 * Self::ONE);
     const MOST: u32 = 10_000 * Self::ONE;
 
-    /// So many thousandths of a core, or the nearest number that is allowed.
+    /// This number of thousandths of a core, or the nearest number that is allowed.
     pub fn from_thousandths(thousandths: u32) -> Self {
         Self(thousandths.clamp(1, Self::MOST))
     }

@@ -59,7 +59,7 @@ impl Operation {
         *self == Self { profile: self.profile, machine: self.machine.clone(), ..Self::default() }
     }
 
-    /// The settings of a service with so many instances.
+    /// The settings of a service with this number of instances.
     pub(super) fn settings(&self, instances: u32) -> Service {
         // A pod is killed at the end of its grace period, even in its hook.
         let shutdown = self.pod.map(|pod| Shutdown { pre_stop: pod.pre_stop.min(pod.grace), ..pod });

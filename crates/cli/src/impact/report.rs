@@ -68,7 +68,7 @@ fn screen(ranking: &Ranking) -> Document {
     Document(blocks)
 }
 
-/// So many rows and events, and their cures.
+/// The first `shown` rows and events, and their cures.
 fn detailed(ranking: &Ranking, shown: usize, width: usize) -> Document {
     let mut blocks = vec![
         Block::Heading(ranking.title.clone()),

@@ -40,7 +40,7 @@ impl Edge {
         other.buckets.iter().for_each(|(bound, calls)| *self.buckets.entry(*bound).or_default() += calls);
     }
 
-    /// Takes out of the requests of a service those that its own rate limit has rejected, while clients made so many.
+    /// Takes out of the requests of a service those that its own rate limit has rejected, while clients made this number.
     fn take_rejections(&mut self, made: &[(usize, &Self)], asked: f64) -> Option<Rejections> {
         // It may only pass on the answers to its calls.
         let own = self.rejected - made.iter().map(|(_, calls)| calls.rejected).sum::<f64>();

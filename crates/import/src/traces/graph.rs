@@ -144,7 +144,7 @@ fn instances(visits: &[Visit], periods: &Periods) -> OrderedMap<Name, u64> {
     most
 }
 
-/// What the rate limit of a service has rejected, while clients made so many requests.
+/// What the rate limit of a service has rejected, while clients made this number of requests.
 fn rejections(service: Name, tallies: &OrderedMap<Kind, Tally>, peer: Option<&Peer>, asked: u64) -> Option<Rejections> {
     let (mut all, mut rejected) = peer.map_or((0, 0), |peer| (peer.all.calls + peer.rejected, peer.rejected));
     for (_, tally) in tallies.range((service, None)..).take_while(|(kind, _)| kind.0 == service) {

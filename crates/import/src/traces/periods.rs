@@ -6,7 +6,7 @@ use super::{Name, quantile};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 
-/// A gap between requests ends a period if it is so many times as long as nine in ten. Chance makes none of that length.
+/// A gap between requests ends a period if it is this many times as long as nine in ten. Chance makes none of that length.
 const UNUSUAL: u64 = 50;
 
 /// Within one file it must last so long too, because clients may have paused.

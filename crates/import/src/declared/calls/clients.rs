@@ -77,7 +77,7 @@ impl System<'_> {
         jobs
     }
 
-    /// A gateway that its own backends call is no root, and neither is any of those. Requests must still begin there.
+    /// A gateway that its own backends call is not a root, and neither is any of those. Requests must still begin there.
     fn entrances_of_cycles(&self, graph: &Graph, starts: Vec<usize>) -> Vec<usize> {
         let mut reached = OrderedSet::new();
         graph.reach(starts, &mut reached);

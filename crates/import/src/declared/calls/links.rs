@@ -45,7 +45,7 @@ impl<'s, 'i> Links<'s, 'i> {
         reached.retain(|to| to.place != from);
         let Some(first) = reached.first().map(|to| to.place) else { return };
         if let Some(reason) = self.objection(from, first, rank) {
-            // A guess that is not made is no news.
+            // A guess that is not made needs no note.
             if rank > Rank::Name && !self.called[from].contains_key(&first) {
                 self.dropped.entry(reason).or_default().entry(from).or_default().insert(first);
             }

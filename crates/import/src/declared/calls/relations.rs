@@ -1,4 +1,4 @@
-//! What other services say about the role of one. A `logger` whose address a program has is no tool.
+//! What other services say about the role of one. A `logger` whose address a program has is not a tool.
 
 use super::System;
 use crate::declared::Component;
@@ -8,7 +8,7 @@ use crate::declared::products::patterns;
 /// A service that turns out to be a program may prove the same of the next. Each round reads all settings again.
 const MAX_ROUNDS: usize = 4;
 
-/// So many programs must need a service before it can be a registry.
+/// This number of programs must need a service before it can be a registry.
 const MIN_MEMBERS: usize = 3;
 
 /// Adds these facts to the components, and returns what each then is.

@@ -90,7 +90,7 @@ impl System<'_> {
         for stage in stages {
             let cluster = cluster(stage[0].to.service).filter(|_| stage.len() == 1);
             let index = cluster.map_or(joined.len(), |cluster| *clusters.entry(cluster).or_insert(joined.len()));
-            // A second call of the same service is no replica.
+            // A second call of the same service is not a replica.
             match joined.get_mut(index).filter(|replicas| replicas[0].to != stage[0].to) {
                 Some(replicas) => replicas.extend(stage),
                 None => joined.push(stage),
