@@ -86,9 +86,13 @@ fn targets(graph: &CallGraph, culprit: &Culprit, guilty: &[&str]) -> Vec<Cause> 
     let faults = [culprit.fault];
     let struck = Vec::from_iter(occurrences(graph, &faults).flat_map(|(_, target)| target.services.clone()));
     let mut seen = Vec::from_iter(graph.causes.iter().filter(|cause| struck.contains(&cause.service)).cloned());
-    // A partition also parts its target from what that calls, but few requests get so far.
+    // A partition also parts its target from what that calls, but few requests get so far. Retries may count one request
+    // many times, so of two services that can each explain all failures, the caller comes first.
     if occurrences(graph, &faults).all(|(_, target)| target.health == Some(Health::CutOff)) {
-        seen.order_by_key(|cause| Reverse(graph.nodes[cause.service].total.cut));
+        let users = &graph.users().total;
+        let failed = Some(users.requests - users.ok).filter(|_| culprit.effect == Effect::Failed).unwrap_or(u64::MAX);
+        let stopped = |cause: &Cause| graph.nodes[cause.service].total.cut + graph.nodes[cause.service].total.held_back;
+        seen.order_by_key(|cause| (Reverse(stopped(cause).min(failed)), cause.service));
     }
     if seen.is_empty() {
         // Callers come first, so the last is the deepest.
