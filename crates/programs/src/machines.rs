@@ -7,7 +7,7 @@
 use super::application::{FINALLY, Service, TEST, Test, instance_names};
 use super::command::Command;
 use super::message::Directory;
-use super::properties::{FALSE_STATEMENT, has_check};
+use super::properties::{FALSE_STATEMENT, SCANNER};
 use super::settings::{Config, Timing};
 use super::store::USUAL_PORT;
 use faultlab_core::engine::NodeId;
@@ -189,7 +189,7 @@ impl Machines {
             fails_with_pipelines: own.job.is_test(),
             splits_per_million: config.split_writes.map_or(0, |share| share.as_ppm()),
             watched_words: &FALSE_STATEMENT,
-            watched_source: own.job.is_test().then_some(has_check),
+            scanner: config.is_application().then_some(&SCANNER),
             watched_files: config.files.keys().cloned().collect(),
             ..Default::default()
         };

@@ -25,7 +25,7 @@ mod trouble;
 
 pub use folder::{FileSystem, Folder, PowerFailure};
 pub use launch::{Launch, init};
-pub use machine::{Content, DiskRequest, Event, Machine, Packet};
+pub use machine::{Content, DiskRequest, Event, Machine, Packet, SourceScanner};
 pub use piped::{real, told};
 pub use traced::{CAN_SIMULATE, simulated_on};
 pub use trouble::{Notice, Trouble};

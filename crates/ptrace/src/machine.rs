@@ -3,8 +3,9 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 /// The machine on which a program runs in simulated time.
 #[derive(Clone, Debug)]
@@ -29,8 +30,25 @@ pub struct Machine {
     pub watched_files: Vec<String>,
     /// Words in lower case. A step reports a line that has them all if it is written to a pipe or a file.
     pub watched_words: &'static [&'static str],
-    /// A step reports the first file that the program opens for reading, and whose bytes pass this test.
-    pub watched_source: Option<fn(&[u8]) -> bool>,
+    /// A step reports what this finds in the files that the program executes or opens for reading.
+    pub scanner: Option<&'static SourceScanner>,
+}
+
+/// Searches source code and executables.
+#[derive(Debug)]
+pub struct SourceScanner {
+    pub(crate) find: fn(&[u8]) -> Vec<String>,
+    /// Executables are large, and every run starts the same ones.
+    pub(crate) executables: Mutex<BTreeMap<FileVersion, Vec<String>>>,
+}
+
+/// The device, the inode, and the seconds and nanoseconds of the last change.
+type FileVersion = (u64, u64, i64, i64);
+
+impl SourceScanner {
+    pub const fn new(find: fn(&[u8]) -> Vec<String>) -> Self {
+        Self { find, executables: Mutex::new(BTreeMap::new()) }
+    }
 }
 
 impl Machine {
@@ -52,7 +70,7 @@ impl Default for Machine {
             used_ids: 0,
             watched_files: Vec::new(),
             watched_words: &[],
-            watched_source: None,
+            scanner: None,
         }
     }
 }

@@ -11,8 +11,8 @@ pub enum Notice {
     Doubt(String),
     /// This [watched line](crate::Machine::watched_words) went to a pipe or a file.
     Diverted(String),
-    /// The program has opened this file, which has the [watched source code](crate::Machine::watched_source).
-    Source(String),
+    /// The program has loaded this file, in which the [scanner](crate::Machine::scanner) has found something.
+    Source { file: String, found: Vec<String> },
     /// This cannot change what the verdict means.
     #[serde(untagged)]
     Remark(String),

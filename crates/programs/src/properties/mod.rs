@@ -19,6 +19,7 @@ mod runners;
 mod source_code;
 mod statements;
 mod traffic;
+mod unprinted;
 mod unused;
 mod wording;
 
@@ -29,7 +30,8 @@ pub(super) use operations::history;
 pub(super) use overtime::overtime;
 pub(super) use recovery::runs;
 pub(super) use runners::exceptions;
-pub(super) use statements::{FALSE_STATEMENT, STATED, has_check, is_statement};
+pub(super) use statements::{FALSE_STATEMENT, STATED, is_statement};
+pub(super) use unprinted::SCANNER;
 
 use super::application::Test;
 use super::machines::Job;

@@ -8,6 +8,7 @@
 //!
 //! The last is what the SDKs of Antithesis write to the file in `ANTITHESIS_SDK_LOCAL_OUTPUT`, which is a part of the log.
 
+use super::unprinted::Unprinted;
 use super::{seat, source_code};
 use crate::message::{Msg, excerpt};
 use crate::node::STARTS_AGAIN;
@@ -53,8 +54,6 @@ const QUOTED: Unreadable = "that may be a violation, or source code which a trac
 const DIVERTED: Unreadable =
     "that never reached its log, and may be a violation; print it to standard output, without a filter";
 
-const HELD_BACK: &str = "check that the test reaches them, and that no runner or logger holds its output back";
-
 /// What a line says about a property.
 #[derive(Debug, PartialEq, Eq)]
 struct Statement {
@@ -72,19 +71,6 @@ pub(crate) fn is_statement(line: &str) -> bool {
         |found| matches!(found, Ok(Statement { kind: Kind::Sometimes, .. } | Statement { holds: Some(true), .. }));
     let found = statements(line);
     line.starts_with(ANTITHESIS) || !found.is_empty() && found.into_iter().all(is_quiet)
-}
-
-/// Whether source code has an `always` statement that a passing run prints too. One that can only be false is printed upon a failure.
-pub(crate) fn has_check(source: &[u8]) -> bool {
-    let is_check = |line: &str| {
-        let (before, rest) = line.split_once("faultlab: ")?;
-        let is_comment = ["#", "//"].iter().any(|sign| before.trim_start().starts_with(sign));
-        let rest = rest.to_lowercase();
-        // The kind may be a placeholder.
-        let may_be_always = rest.starts_with("always") || rest.starts_with(['{', '%', '$']);
-        Some(!is_comment && may_be_always && (rest.contains("true") || !rest.contains("false")))
-    };
-    String::from_utf8_lossy(source).lines().any(|line| is_check(line) == Some(true))
 }
 
 impl Statement {
@@ -193,24 +179,24 @@ pub(super) struct Statements {
     pub(super) checked_at: Option<Time>,
     /// The line that each node has begun and not ended.
     unfinished: BTreeMap<u32, String>,
-    /// A file of the test that [has a check](has_check).
-    source: Option<String>,
+    unprinted: Unprinted,
 }
 
 impl Statements {
-    fn read_line(&mut self, node: &str, now: Time, line: &str, findings: &mut Findings) {
+    fn read_line(&mut self, id: NodeId, line: &str, world: &World<Msg>, findings: &mut Findings) {
+        let node = world.name(id);
         for found in statements(line) {
             match found {
                 Ok(statement) => {
-                    self.checked_at = self.checked_at.max(statement.is_check().then_some(now));
-                    self.take(node, statement, findings);
+                    self.checked_at = self.checked_at.max(statement.is_check().then_some(world.now()));
+                    self.take(id, node, statement, findings);
                 }
                 Err(cure) => unreadable(format!("{node} printed `{}`; {cure}", excerpt(line)), findings),
             }
         }
     }
 
-    fn take(&mut self, node: &str, statement: Statement, findings: &mut Findings) {
+    fn take(&mut self, id: NodeId, node: &str, statement: Statement, findings: &mut Findings) {
         let Statement { mut name, claim, kind, holds, detail } = statement;
         // The messages of two assertions may differ only in what a name leaves out.
         let is_message = ![ALWAYS, SOMETIMES].contains(&claim.as_str());
@@ -229,6 +215,9 @@ impl Statements {
             (property, false)
         });
         *is_checked |= holds.is_some();
+        if property.claim == ALWAYS {
+            self.unprinted.print(id, property.name);
+        }
         match (kind, holds) {
             _ if kind != property.kind => {
                 let why =
@@ -264,11 +253,12 @@ impl Monitor<Msg> for Statements {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let session = seat(world).session();
         for entry in session.tape.entries(std::mem::replace(&mut self.read, session.steps())..session.steps()) {
-            let node = &world.info(NodeId(entry.node)).name;
+            let id = NodeId(entry.node);
+            let node = world.name(id);
             let Step { log, notes, notices, unfinished_log, .. } = &*entry.step;
             for notice in notices {
-                if let Notice::Source(file) = notice {
-                    self.source = Some(file.clone());
+                if let Notice::Source { file, found } = notice {
+                    self.unprinted.load(id, file, found);
                 }
                 let Notice::Diverted(line) = notice else { continue };
                 for statement in statements(line).into_iter().flatten().filter(Statement::is_violation) {
@@ -280,7 +270,7 @@ impl Monitor<Msg> for Statements {
             let has_restarted = notes.iter().any(|note| note.starts_with(STARTS_AGAIN));
             if has_restarted || !log.is_empty() {
                 let cut = self.unfinished.remove(&entry.node).filter(|_| has_restarted);
-                cut.iter().chain(log).for_each(|line| self.read_line(node, world.now(), line, findings));
+                cut.iter().chain(log).for_each(|line| self.read_line(id, line, world, findings));
             }
             if !unfinished_log.is_empty() {
                 self.unfinished.entry(entry.node).or_default().push_str(unfinished_log);
@@ -291,13 +281,9 @@ impl Monitor<Msg> for Statements {
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let session = seat(world).session();
         for (node, line) in std::mem::take(&mut self.unfinished) {
-            self.read_line(world.name(NodeId(node)), world.now(), &line, findings);
+            self.read_line(NodeId(node), &line, world, findings);
         }
-        let has_always = self.known.values().any(|(property, _)| property.kind == Kind::Always);
-        if let Some(file) = self.source.as_ref().filter(|_| !has_always) {
-            let gap = format!("`{file}` has `always` statements, and none was printed; {HELD_BACK}");
-            super::untested(Doubt::WorkloadUntested, [gap], world, findings);
-        }
+        super::untested(Doubt::WorkloadUntested, self.unprinted.gaps(), world, findings);
         let is_new = |name: &&String| !self.known.contains_key(*name) && !super::is_built_in(name);
         for name in session.plan.violates.iter().filter(is_new) {
             undecided(name, format!("no program has stated `{name}`"), findings);
@@ -322,20 +308,6 @@ impl Monitor<Msg> for Statements {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn source_code_has_a_check_if_a_passing_run_would_print_it() {
-        for (line, expected) in [
-            (r#"print("faultlab: always", "once", ok)"#, true),
-            (r#"print(f"faultlab: {kind} {name} {ok}")"#, true),
-            ("console.log(`faultlab: always once ${ok ? 'true' : 'false'}`)", true),
-            (r#"  # print(f"faultlab: always once {ok}")"#, false),
-            (r#"if not ok: print("faultlab: always " + name + " false")"#, false),
-            (r#"print("faultlab: sometimes retried")"#, false),
-        ] {
-            assert_eq!(has_check(line.as_bytes()), expected, "{line}");
-        }
-    }
 
     #[test]
     fn a_statement_is_found_within_what_loggers_add() {

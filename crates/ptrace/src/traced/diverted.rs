@@ -1,29 +1,14 @@
-//! Finds the watched lines that may never reach a program's log: those that it writes to a pipe or a file, and those in its source code.
+//! Finds the watched lines that may never reach a program's log: those that it writes to a pipe or a file.
 
 use super::Tracer;
 use super::thread::Thread;
 use crate::Notice;
 use memchr::{memchr, memmem};
-use std::path::Path;
 
 /// So many bytes are kept of a line that is written in pieces.
 const UNFINISHED: usize = 1_024;
 
-/// Larger files are libraries and data, and reading them would slow down each start.
-const MAX_SOURCE: u64 = 256 << 10;
-
 impl Tracer {
-    /// Looks at a file that the program opens for reading.
-    pub(super) fn watch_source(&mut self, path: &Path, length: u64) {
-        let Some(is_watched) = self.machine.watched_source.filter(|_| (1..=MAX_SOURCE).contains(&length)) else {
-            return;
-        };
-        if std::fs::read(path).is_ok_and(|bytes| is_watched(&bytes)) {
-            self.machine.watched_source = None;
-            self.report(Notice::Source(path.file_name().unwrap_or_default().to_string_lossy().into()));
-        }
-    }
-
     /// Looks at the next bytes of a write.
     pub(super) fn watch_lines(&mut self, thread: &Thread, bytes: &[u8]) {
         let words = self.machine.watched_words;

@@ -42,6 +42,7 @@ mod private;
 mod process;
 mod shortage;
 mod signals;
+mod sources;
 mod start;
 mod suspension;
 mod termination;
@@ -64,7 +65,7 @@ use nix::errno::Errno;
 use nix::unistd::Pid;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 use std::process::Child;
 use std::sync::{Arc, Mutex};
@@ -143,6 +144,8 @@ struct Tracer {
     pipelines: pipelines::Pipelines,
     /// The last line that each process has begun on a pipe or a file, by its descriptor.
     unfinished_lines: BTreeMap<(Pid, u32), Vec<u8>>,
+    /// The devices and inodes of the files that the scanner has seen.
+    scanned: BTreeSet<(u64, u64)>,
     reported: Vec<Notice>,
     step_begun: Instant,
     watch: Arc<watchdog::Watch>,

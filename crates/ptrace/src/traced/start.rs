@@ -129,6 +129,7 @@ pub fn simulated_on(
         output: Output::new(launch.limits),
         pipelines: Default::default(),
         unfinished_lines: Default::default(),
+        scanned: Default::default(),
         reported: Vec::new(),
         step_begun: Instant::now(),
         watch,

@@ -144,6 +144,7 @@ impl Tracer {
                 self.release(thread.id);
                 self.timers.iter_mut().for_each(|timer| timer.end_with_program(thread.id));
                 self.note_program(thread.process);
+                self.scan_executable(thread.process);
                 self.unmet_need = None;
                 self.equip(thread)
             }

@@ -175,7 +175,7 @@ pub(super) fn open(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         let path = in_proc(thread, base(thread, index, index == 1), &text(thread, index)?);
         match path.metadata() {
             Ok(file) if file.file_type().is_fifo() => return channels::open_fifo(tracer, thread, index + 1),
-            Ok(file) if file.is_file() => tracer.watch_source(&path, file.len()),
+            Ok(file) if file.is_file() => tracer.scan_source(&path, &file),
             _ => {}
         }
         return observe(thread);
