@@ -1,7 +1,7 @@
 //! Time, quantities and random choices. All of them are integers, so a run is the same on every machine.
 
 pub use faultlab_core::engine::{
-    ByteRate, Bytes, Drift, Factor, LocalTime, NodeId, Rate, Share, SignedSpan, Span, SpanRange, Time,
+    ByteRate, Bytes, Drift, Factor, LocalTime, NodeId, Rate, Share, SignedSpan, Span, SpanRange, Text, Time,
 };
 
 /// What faults can do to links.

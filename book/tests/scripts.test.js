@@ -9,13 +9,11 @@ import { SITE } from '../generator/site.js';
 import { scriptOf } from '../generator/translation/scripts/catalogues.js';
 import { textsOfScript } from '../generator/translation/scripts/interface.js';
 import { stringsOf } from '../generator/translation/scripts/rust.js';
-import { withTranslatedComments } from '../web/lesson/comments.js';
 import { modelOf } from '../web/shell/explorer.js';
-import { recognised, t, translated } from '../web/shell/language.js';
+import { entriesOf, keepTemplates, said, t, translated, withNumbersApart } from '../web/shell/language.js';
 
 afterEach(() => {
   delete globalThis.translations;
-  delete globalThis.sentenceForms;
 });
 
 /** Loads a catalogue of one section, as the build would write it. */
@@ -31,31 +29,31 @@ test('a text gets its entry with the values in their new places, or stays Englis
   assert.deepEqual(['A\ntitle\n', 'Not yet', 'constructor'].map(translated), ['标题', 'Not yet', 'constructor']);
 });
 
-test('a sentence is recognised within its topic, piece by piece, and its code stays', () => {
+test('a text of the simulator is translated by its template, whatever its values say', () => {
   load({ topic: 'faults' }, { '{0}, {1}': '{0}，{1}', 'crash {0}': '{0} 崩溃', 'the rest': '其余节点', 'drop `{0}`': '丢弃 `{0}`' });
-  assert.equal(recognised('faults', 'crash the rest, drop `the rest`'), '其余节点崩溃，丢弃 `the rest`');
-  assert.equal(recognised('faults', 'the rest of it'), 'the rest of it');
-  assert.equal(recognised('violations', 'crash n1'), 'crash n1');
-  assert.equal(recognised('faults', 'a, '.repeat(100_000)), 'a, '.repeat(100_000));
+  keepTemplates([['{0}, {1}', ['crash {0}', 'the rest'], ['drop `{0}`', 'the rest'], ['crash {0}', 'a, crash {1}']]]);
+  assert.equal(said('crash the rest, drop `the rest`, crash a, crash {1}', 'faults'), '其余节点崩溃，丢弃 `the rest`，a, crash {1} 崩溃');
+  assert.equal(said('crash n1', 'faults'), 'crash n1');
+  assert.deepEqual([said('the rest', 'violations'), said('the rest', 'violations', 'faults')], ['the rest', '其余节点']);
 });
 
-test('a hint is found although the lab spells its code for JavaScript', () => {
-  load({ topic: 'lab', varies: /(?<=`)\w+(?=`)/g }, { 'Call `may_pass` before `on_result`.': '在 `on_result` 之前调用 `may_pass`。' });
-  assert.equal(recognised('lab', 'Call `mayPass` before `onResult`.'), '在 `onResult` 之前调用 `mayPass`。');
+test('the case of a study keeps its translation when its numbers change', () => {
+  load({ topic: 'studies' }, { '2 of 5 servers': '5 台服务器中的 2 台' });
+  assert.equal(said(withNumbersApart('3 of 7.5 servers'), 'studies'), '7.5 台服务器中的 3 台');
 });
 
-test('the comments of an exercise are translated, with the sentences that the lab adds, and its code stays', () => {
-  load({ topic: 'lab' }, { 'It opens. Does it close?': '它会打开。会关闭吗？', '`{0}` is in milliseconds.': '`{0}` 的单位是毫秒。', 'When.': '时刻。' });
-  const comment = (...lines) => `/**\n${lines.map((line) => ` * ${line}\n`).join('')} */\nconst when = 'When.';`;
-  const english = comment('It opens. Does it', 'close? `ok` is new. `now` is in milliseconds.', '@property {number} since When.', '@returns {boolean}');
-  assert.equal(withTranslatedComments(english), comment('它会打开。会关闭吗？', '`ok` is new.', '`now` 的单位是毫秒。', '@property {number} since 时刻。', '@returns {boolean}'));
+test('the lab gets the entries of its topics, by the texts that it has', () => {
+  const texts = [{ text: 'Press “Reset”.', key: 'Run `faultlab lab reset`.' }];
+  runInThisContext(scriptOf([{ topic: 'lab', texts }, { topic: 'faults', texts }], () => '按“重置”。'));
+  assert.deepEqual(entriesOf('lab'), [['Run `faultlab lab reset`.', '按“重置”。']]);
 });
 
 test('texts are extracted from scripts and from Rust', () => {
   const script = 'const a = t`${n} in ${t`one`}`; translated("Copied!"); translated(title); `no ${n}`; // t`no`';
   assert.deepEqual(textsOfScript(script).map(({ text }) => text).sort(), ['Copied!', 'one', '{0} in {1}']);
-  const rust = `// "a comment"\nlet quote = '"'; assert!(a, "for developers"); let text = format!("{name} has \\\n  {}{unit:?} in {{a}}", n);`;
-  assert.deepEqual(stringsOf(rust).map(({ text }) => text), ['{0} has {1} in {a}']);
+  const rust = `// "a comment"\nlet quote = '"'; assert!(a, "for developers"); format!("not {this} one");
+    text!("{name} has \\\n  {}{unit:?} in {{a}}", count(sum(n), "seed"));`;
+  assert.deepEqual(stringsOf(rust).map(({ text }) => text), ['{0} has {1}{2} in {a}', '{0} seed', '{0} seeds']);
 });
 
 function modelOfRun(run) {
@@ -73,8 +71,8 @@ test('the faults and causes of real runs keep no English words', async () => {
   runInThisContext(fs.readFileSync(join(SITE, 'zh-CN/messages/explorer.js'), 'utf8'));
   for (const run of RUNS) {
     const { faults, head } = await modelOfRun(run);
-    const causes = (head.summary.graph?.causes ?? []).map(({ text }) => recognised('services', text.slice(text.indexOf(' ') + 1)));
-    const sentences = [...faults.map(({ text }) => recognised('faults', text)), ...causes];
+    const causes = (head.summary.graph?.causes ?? []).map(({ text }) => said(text, 'services'));
+    const sentences = [...faults.map(({ text }) => said(text, 'faults')), ...causes];
     assert.ok(faults.length > 0 && (causes.length > 0) === run.startsWith('services/'), run);
     for (const sentence of sentences) {
       assert.match(sentence, /\p{Script=Han}/u, run);
@@ -94,7 +92,7 @@ test('what patterns tell of real runs keeps no English words', async () => {
     const names = new Set(head.nodes.map(({ name }) => name));
     for (const text of new Set([...events, ...troubles, ...ofTables].map((told) => told.text))) {
       // Terms that stay English, such as Leader, begin with a capital.
-      const words = recognised(`narration of ${head.pattern}`, text).match(/\b[a-z][a-z\d-]{2,}/g) ?? [];
+      const words = said(text, `narration of ${head.pattern}`).match(/\b[a-z][a-z\d-]{2,}/g) ?? [];
       assert.deepEqual(words.filter((word) => !names.has(word)), [], `${run}: ${text}`);
     }
   }

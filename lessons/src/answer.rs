@@ -92,7 +92,7 @@ fn say_where(mut reply: Reply) -> Reply {
         && broke.what == "no-panic"
         && let Some(place) = place_of_panic()
     {
-        broke.story = format!("It panicked at {place}.\n\n{}", broke.story);
+        broke.story = format!("It panicked at {place}.\n\n{}", broke.story).into();
     }
     reply
 }

@@ -6,9 +6,10 @@
 //! A case must accept every right answer. [`Cases::equal`] is for functions with one right result, [`Cases::accept`] for the others.
 
 use crate::answer;
-use faultlab_render::text::Dictionary;
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 use std::any::Any;
-use std::fmt::{Debug, Display};
+use std::fmt::Debug;
 use std::panic::{self, AssertUnwindSafe};
 
 /// The first case that went wrong.
@@ -16,7 +17,7 @@ use std::panic::{self, AssertUnwindSafe};
 pub struct Miss {
     pub case: &'static str,
     /// What was given, what should have come of it, and what did.
-    pub story: String,
+    pub story: Text,
 }
 
 /// Goes through the cases of a lesson, up to the first that goes wrong.
@@ -40,8 +41,8 @@ impl<'a> Cases<'a> {
     pub fn equal<T: Debug + PartialEq>(
         &mut self,
         case: &'static str,
-        given: impl Display,
-        what: &str,
+        given: impl Into<Text>,
+        what: impl Into<Text>,
         right: T,
         yours: impl FnOnce() -> T,
     ) {
@@ -65,15 +66,15 @@ impl<'a> Cases<'a> {
     pub fn accept<T: Debug>(
         &mut self,
         case: &'static str,
-        given: impl Display,
-        what: &str,
-        right: impl Display,
+        given: impl Into<Text>,
+        what: impl Into<Text>,
+        right: impl Into<Text>,
         yours: impl FnOnce() -> T,
         accepts: impl FnOnce(&T) -> bool,
     ) {
         // This function is compiled for each call, so all that needs no `T` is in another.
         let mut parts = Some((yours, accepts));
-        self.judge(case, &given, what, &right, &mut || {
+        self.judge(case, &given.into(), &what.into(), &right.into(), &mut || {
             let (yours, accepts) = parts.take().expect("a case is tried once");
             let yours = yours();
             if accepts(&yours) { Ok(()) } else { Err(format!("{yours:?}")) }
@@ -84,20 +85,20 @@ impl<'a> Cases<'a> {
     fn judge(
         &mut self,
         case: &'static str,
-        given: &dyn Display,
-        what: &str,
-        right: &dyn Display,
+        given: &Text,
+        what: &Text,
+        right: &Text,
         attempt: &mut dyn FnMut() -> Result<(), String>,
     ) {
         if !self.wants(case) {
             return;
         }
         self.tried.push(case);
-        answer::begin(&given.to_string());
+        answer::begin(given);
         let story = match panic::catch_unwind(AssertUnwindSafe(attempt)) {
             Ok(Ok(())) => return,
             Ok(Err(yours)) => story(given, what, right, &yours),
-            Err(panic) => format!("{given}: {what} should be {right}, {}.", panicked(&*panic)),
+            Err(panic) => text!("{given}: {what} should be {right}, {}.", panicked(&*panic)),
         };
         self.miss = Some(Miss { case, story });
     }
@@ -109,21 +110,8 @@ impl<'a> Cases<'a> {
 }
 
 /// The sentence about a wrong result.
-pub(crate) fn story(given: &dyn Display, what: &str, right: &dyn Display, yours: &str) -> String {
-    format!("{given}: {what} should be {right}, yours is {yours}.")
-}
-
-/// The same in the reader's language. The dictionary has each of its parts.
-pub(crate) fn translated(story: &str, dictionary: &Dictionary) -> String {
-    let steps = |part: &str| part.split(" → ").map(|step| dictionary.recognised(step)).collect::<Vec<_>>().join(" → ");
-    let parts = || {
-        let (rest, yours) = story.strip_suffix('.')?.rsplit_once(", yours is ")?;
-        let (rest, right) = rest.rsplit_once(" should be ")?;
-        let (given, what) = rest.rsplit_once(": ")?;
-        Some([given, what, right, yours].map(steps))
-    };
-    let Some([given, what, right, yours]) = parts() else { return story.to_owned() };
-    dictionary.fill("{1}: {2} should be {3}, yours is {4}.", &[&given, &what, &right, &yours])
+pub(crate) fn story(given: &Text, what: &Text, right: &Text, yours: &str) -> Text {
+    text!("{given}: {what} should be {right}, yours is {yours}.")
 }
 
 /// The end of the sentence about a panic.

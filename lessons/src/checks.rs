@@ -7,7 +7,7 @@ use crate::language::Language;
 use crate::part::YOURS;
 use crate::syllabus::{Advice, Check};
 use faultlab_check::Verdict;
-use faultlab_render::text::Message;
+use faultlab_core::engine::Text;
 use faultlab_scenario::Class;
 
 /// The first check that an answer does not pass.
@@ -50,7 +50,7 @@ impl Folder {
     pub fn run_checks(
         &self,
         mut run: impl FnMut(Trial) -> Result<Finding, String>,
-        mut passed: impl FnMut(&Check, Message),
+        mut passed: impl FnMut(&Check, Text),
     ) -> Result<Option<Failure<'_>>, String> {
         for check in &self.syllabus.check {
             let Finding { verdict, ran, broke } = run(self.trial(check, YOURS, 0..check.seeds)?)?;
@@ -125,8 +125,11 @@ impl Folder {
     }
 
     /// The story of a case, with the values and the fields that a language has.
-    pub fn values_in(&self, language: Language, story: &str) -> String {
+    pub fn values_in(&self, language: Language, story: &Text) -> Text {
         let types = self.lesson.part.map(|part| part.interface().types()).unwrap_or_default();
-        language.fields(&language.values(story), &types)
+        story.map_values(&|value| match value {
+            "None" => language.nothing().into(),
+            _ => language.fields(&language.values(value), &types),
+        })
     }
 }

@@ -7,11 +7,16 @@
 use crate::answer;
 use crate::bridge::Millis;
 use crate::cases::{self, Cases, Miss};
+use faultlab_core::engine::Text;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::random::{Domain, Stream};
-use std::fmt::{Debug, Display};
+use faultlab_core::text;
+use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::panic::{self, AssertUnwindSafe};
+
+/// What stands between the steps of an input.
+const STEP: &str = " → ";
 
 /// The name of the case, and of its check, in every lesson.
 pub const GENERATED: &str = "generated";
@@ -27,8 +32,10 @@ pub(crate) struct Input<'a> {
     source: Source<'a>,
     drawn: Vec<u64>,
     given: String,
+    /// The same in its steps.
+    steps: Vec<Text>,
     /// The first result that was wrong, as a sentence.
-    miss: Option<String>,
+    miss: Option<Text>,
 }
 
 enum Source<'a> {
@@ -124,21 +131,27 @@ impl Input<'_> {
     }
 
     /// Tells the input, or its next step, in a sentence. This comes before the calls, so that a panic or an endless loop has a place.
-    pub(crate) fn given(&mut self, sentence: impl Display) {
-        let gap = if self.given.is_empty() { "" } else { " → " };
-        self.given = format!("{}{gap}{sentence}", self.given);
+    pub(crate) fn given(&mut self, sentence: impl Into<Text>) {
+        let sentence = sentence.into();
+        let gap = if self.given.is_empty() { "" } else { STEP };
+        self.given.extend([gap, &sentence]);
+        self.steps.push(sentence);
         answer::begin(&self.given);
     }
 
+    fn told(&self) -> Text {
+        Text::join(&self.steps, STEP)
+    }
+
     /// Judges a result of which only one value is right. `what` names it.
-    pub(crate) fn equal<T: Debug + PartialEq>(&mut self, what: &str, right: T, yours: T) {
-        self.accept(what, &format_args!("{right:?}"), &yours, yours == right);
+    pub(crate) fn equal<T: Debug + PartialEq>(&mut self, what: impl Into<Text>, right: T, yours: T) {
+        self.accept(what, format!("{right:?}"), &yours, yours == right);
     }
 
     /// Judges a result of which several values are right. `right` describes them.
-    pub(crate) fn accept(&mut self, what: &str, right: &dyn Display, yours: &dyn Debug, is_right: bool) {
+    pub(crate) fn accept(&mut self, what: impl Into<Text>, right: impl Into<Text>, yours: &dyn Debug, is_right: bool) {
         if !is_right && self.miss.is_none() {
-            self.miss = Some(cases::story(&self.given, what, right, &format!("{yours:?}")));
+            self.miss = Some(cases::story(&self.told(), &what.into(), &right.into(), &format!("{yours:?}")));
         }
     }
 }
@@ -151,9 +164,9 @@ fn of_any_magnitude(stream: &mut Stream, most: u64) -> u64 {
 
 /// Runs a generator once.
 fn attempt<'a>(generator: Generator, source: Source<'a>) -> Input<'a> {
-    let mut input = Input { source, drawn: Vec::new(), given: String::new(), miss: None };
+    let mut input = Input { source, drawn: Vec::new(), given: String::new(), steps: Vec::new(), miss: None };
     if let Err(panic) = panic::catch_unwind(AssertUnwindSafe(|| generator(&mut input))) {
-        let story = format!("{}: {}.", input.given, cases::panicked(&*panic));
+        let story = text!("{}: {}.", input.told(), cases::panicked(&*panic));
         input.miss.get_or_insert(story);
     }
     input
@@ -187,13 +200,13 @@ impl Cases<'_> {
 struct Shrinker<'a> {
     generator: Generator<'a>,
     drawn: Vec<u64>,
-    story: String,
+    story: Text,
     /// How many more candidates may be tried.
     left: u32,
 }
 
 impl Shrinker<'_> {
-    fn shrink(mut self) -> String {
+    fn shrink(mut self) -> Text {
         loop {
             let before = self.drawn.clone();
             self.remove_stretches();

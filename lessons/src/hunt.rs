@@ -24,7 +24,7 @@ impl Trial {
         let mut finding = self.judged(REFERENCE).run_seeds(lesson)?;
         if let Some(broke) = &mut finding.broke {
             let alarm = "A false alarm: this is the reference, and nothing is wrong with it.";
-            (broke.story, broke.again) = (format!("{alarm}\n\n{}", broke.story), None);
+            (broke.story, broke.again) = (format!("{alarm}\n\n{}", broke.story).into(), None);
         }
         for culprit in &self.catches {
             if finding.verdict != Verdict::Pass {
@@ -57,6 +57,6 @@ impl Trial {
             "`{name}` got away: it {about}.\nYour property held in all {ran} runs. This is one that it should have refused:\n\n{}",
             shown.story
         );
-        Ok(Broke { what: name.clone(), story, again: Some(name.clone()), ..shown })
+        Ok(Broke { what: name.clone(), story: story.into(), again: Some(name.clone()), ..shown })
     }
 }

@@ -9,7 +9,8 @@ use crate::hunt::Culprit;
 use crate::worlds::shop::SHOP;
 use crate::{Lesson, answer, focus, page};
 use faultlab_check::{Kind, PropertyStatus, Verdict};
-use faultlab_core::engine::Span;
+use faultlab_core::engine::text::Tree;
+use faultlab_core::engine::{Span, Text};
 use faultlab_core::sim::End;
 use faultlab_render::explorer;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions, RunReport, Status};
@@ -116,7 +117,7 @@ impl Finding {
         Ok(Self {
             verdict,
             ran: 0,
-            broke: Some(Broke { seed: 0, what: defect.what.into(), story: defect.story, again: None }),
+            broke: Some(Broke { seed: 0, what: defect.what.into(), story: defect.story.into(), again: None }),
         })
     }
 }
@@ -127,7 +128,8 @@ pub struct Broke {
     /// The case, the property or the bound.
     pub what: String,
     /// All that there is to say.
-    pub story: String,
+    #[serde(with = "Tree")]
+    pub story: Text,
     /// The version with which `lab run` shows it again, if it can.
     pub again: Option<String>,
 }
@@ -186,7 +188,7 @@ impl Trial {
             let _ = page::write_failure(page, lesson, &*plan, &report, !self.every_order);
         }
         let (what, story) = story(&report);
-        Broke { seed, what, story, again: Some(self.scene.version.clone()) }
+        Broke { seed, what, story: story.into(), again: Some(self.scene.version.clone()) }
     }
 }
 

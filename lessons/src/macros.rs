@@ -219,7 +219,7 @@ macro_rules! mistakes {
 macro_rules! call {
     ($input:ident, $part:ident.$function:ident($($argument:expr),+)) => {{
         let arguments = [$(format!("`{}` = {:?}", stringify!($argument).trim_start_matches('&'), $argument)),+];
-        $input.given(format_args!("`{}` gets {}", stringify!($function), arguments.join(", ")));
+        $input.given(faultlab_core::text!("`{}` gets {}", stringify!($function), arguments.join(", ")));
         $part.$function($($argument),+)
     }};
 }

@@ -3,9 +3,11 @@
 use crate::folder::{Files, Folder};
 use crate::part::{REFERENCE, YOURS};
 use crate::{Lesson, exercises};
+use faultlab_core::engine::text::templates;
 use faultlab_core::engine::trace::{RecordId, RecordKind};
 use faultlab_render::explorer::{self, Extent};
 use faultlab_scenario::{AnyScenario, RunOptions, RunReport, Summary};
+use serde_json::json;
 use std::path::Path;
 
 /// What `render` makes of a run, for the explorer.
@@ -13,7 +15,8 @@ pub(crate) fn explored<T>(scenario: &dyn AnyScenario, report: &RunReport, render
     let trace = report.trace.as_ref().expect("runs that are looked at keep a trace");
     let extent = Extent::of(trace, None);
     let states = &scenario.states(&RunOptions::default(), extent.states, RecordId(u64::MAX));
-    let summary = serde_json::to_value(Summary::from(report)).expect("a summary is plain data");
+    let mut summary = json!(Summary::from(report));
+    summary["templates"] = json!(templates(report.texts()));
     render(&explorer::Shown { trace, states: &states, extent, about: scenario.about(), summary: &summary })
 }
 

@@ -5,9 +5,9 @@ pub use faultlab_core::actor::{Counter, Durable, Line, OpId, Protocol};
 pub use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 pub use faultlab_core::engine::random::Stream;
 pub use faultlab_core::engine::trace::{Outcome, RecordId};
-pub use faultlab_core::engine::{LocalTime, NodeId, Rate, Share, Span, SpanRange, Time};
-pub use faultlab_core::protocol;
+pub use faultlab_core::engine::{LocalTime, NodeId, Rate, Share, Span, SpanRange, Text, Time};
 pub use faultlab_core::sim::workload::Pace;
+pub use faultlab_core::{protocol, text};
 pub use faultlab_scenario::{NoSettings, SettingProblem, counters, settings};
 
 pub use crate::Lesson;

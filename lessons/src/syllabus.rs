@@ -1,6 +1,7 @@
 //! What `lesson.toml` says.
 
-use faultlab_render::text::Message;
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 use faultlab_scenario::Class;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -143,13 +144,15 @@ pub struct Check {
 
 impl Check {
     /// So many of what it counts.
-    pub fn counted(&self, count: u64) -> Message {
-        let (one, several) = match (self.cases.is_empty(), self.every_order) {
-            (false, _) => ("1 case", "{0} cases"),
-            (true, false) => ("1 run", "{0} runs"),
-            (true, true) => ("1 state", "{0} states"),
-        };
-        Message::new(if count == 1 { one } else { several }, [Message::value(count)])
+    pub fn counted(&self, count: u64) -> Text {
+        match (self.cases.is_empty(), self.every_order, count) {
+            (false, _, 1) => text!("1 case"),
+            (false, _, _) => text!("{count} cases"),
+            (true, false, 1) => text!("1 run"),
+            (true, false, _) => text!("{count} runs"),
+            (true, true, 1) => text!("1 state"),
+            (true, true, _) => text!("{count} states"),
+        }
     }
 }
 

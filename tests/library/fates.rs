@@ -169,7 +169,7 @@ fn removing_a_fault_leaves_the_choices_of_others() {
         impl Sink for Texts {
             fn record(&mut self, record: Record) {
                 if let RecordKind::FaultBegin { text, .. } = record.what {
-                    self.0.push((record.time, text));
+                    self.0.push((record.time, text.into()));
                 }
             }
         }

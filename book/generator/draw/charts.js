@@ -1,6 +1,6 @@
 // Charts of a run over time. The charts of one figure share their scale, so that a failure and its cure can be compared.
 import { Scale, ticks } from '../../../crates/render/src/explorer/page/view/scale.js';
-import { recognised, t, translated } from '../../web/shell/language.js';
+import { said, t, translated } from '../../web/shell/language.js';
 import { duration, groupBy, number, oneOf } from '../text.js';
 import { hinted, label, picture, tag, widthOf, xy } from './svg.js';
 
@@ -166,7 +166,7 @@ function drawTime(sketch, left, bottom) {
   let free = 0;
   for (const { begin, end, text } of sketch.faults.slice(0, 30)) {
     const bar = tag('rect', { x: xOf(begin), y: TOP - 6, width: Math.max(2, xOf(end) - xOf(begin)), height: 4, class: 'fault' });
-    parts.push(hinted(recognised('faults', text), [bar, tag('path', { d: `M${xOf(begin).toFixed(1)} ${TOP - 6}V${bottom}`, class: 'onset' })]));
+    parts.push(hinted(said(text, 'faults'), [bar, tag('path', { d: `M${xOf(begin).toFixed(1)} ${TOP - 6}V${bottom}`, class: 'onset' })]));
     const [first] = text.split(/[ :,]/);
     // The text of a surge begins with its factor.
     const word = /^\d/.test(first) ? `×${first}` : translated(first);

@@ -10,6 +10,7 @@ use faultlab_lessons::language::Language;
 use faultlab_lessons::part::YOURS;
 use faultlab_lessons::syllabus::Check;
 use faultlab_ops::api::Progress;
+use faultlab_render::text::Dictionary;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -22,6 +23,9 @@ struct Request {
     /// The reader's code, by the name of its exercise.
     #[serde(default)]
     answers: BTreeMap<String, String>,
+    /// English texts and their translations, on a translated page.
+    #[serde(default)]
+    translations: Vec<(String, String)>,
     #[serde(flatten)]
     task: Task,
 }
@@ -45,6 +49,18 @@ impl Program for InPage {
     }
 }
 
+/// Puts the texts of a lesson into the reader's language, and spells their code as JavaScript does.
+struct Words<'a> {
+    folder: &'a Folder,
+    dictionary: Dictionary,
+}
+
+impl Words<'_> {
+    fn say(&self, text: &str) -> String {
+        self.folder.respell_in(JS, &self.dictionary.tr(text))
+    }
+}
+
 /// Answers a request about a lesson.
 #[unsafe(no_mangle)]
 pub extern "C" fn serve() {
@@ -54,17 +70,19 @@ pub extern "C" fn serve() {
 }
 
 fn answer(request: &str, progress: Progress<'_>) -> Result<Value, String> {
-    let Request { lesson, answers, task } = serde_json::from_str(request).map_err(|error| error.to_string())?;
+    let Request { lesson, answers, translations, task } =
+        serde_json::from_str(request).map_err(|error| error.to_string())?;
     let lesson = Lesson::named(&lesson).ok_or_else(|| format!("there is no lesson `{lesson}`"))?;
     let folder = Folder::open(&Files::Embedded, lesson)?;
+    let words = Words { folder: &folder, dictionary: translations.into_iter().collect() };
     let connect = |exercise: &Lesson| {
         let source = Source::new(JS, format!("{}.js", exercise.name()), answers.get(exercise.name())?);
         Some(bridge::connect(exercise.part?.interface(), source, Box::new(InPage(exercise.name()))))
     };
     let connections: Vec<Connection> = lesson.exercises().into_iter().filter_map(connect).collect();
     let mut answer = match task {
-        Task::Describe => describe(&folder)?,
-        Task::Check => check(&folder, progress)?,
+        Task::Describe => describe(&words)?,
+        Task::Check => check(&words, progress)?,
         Task::Grade => json!(folder.grade(YOURS, |trial| trial.run(lesson))?),
         Task::Run { scenario, version, seed } => {
             let showing = Showing { scene: folder.scene(&scenario, &version)?, seed, page: None };
@@ -74,7 +92,8 @@ fn answer(request: &str, progress: Progress<'_>) -> Result<Value, String> {
         Task::Quiz { question, said } => {
             let question = folder.syllabus.question.get(question).ok_or("there is no such question")?;
             let answer = folder.answer(question)?;
-            json!({ "isRight": question.accepts(&said, &answer), "answer": answer, "why": folder.respell_in(JS, &question.why) })
+            let is_right = question.accepts(&said, &answer);
+            json!({ "isRight": is_right, "answer": words.dictionary.tr(&answer), "why": words.say(&question.why) })
         }
     };
     answer["printed"] = connections.iter().filter_map(Connection::take_printed).collect();
@@ -82,20 +101,23 @@ fn answer(request: &str, progress: Progress<'_>) -> Result<Value, String> {
 }
 
 /// All that the page shows before anything runs.
-fn describe(folder: &Folder) -> Result<Value, String> {
-    let respell = |text: &str| folder.respell_in(JS, text);
+fn describe(words @ Words { folder, dictionary }: &Words) -> Result<Value, String> {
     let exercise = |lesson: &'static Lesson| {
-        let stub = JS.stub(lesson).ok_or_else(|| format!("the lesson {} has no exercise", lesson.name()))?;
+        let stub = JS
+            .translated_stub(lesson, dictionary)
+            .ok_or_else(|| format!("the lesson {} has no exercise", lesson.name()))?;
         // The head of a stub names the command, so the page leaves it out.
         let text = format!("{}{}\n", stub.types, stub.functions.trim_end());
         let solution = Folder::open(&Files::Embedded, lesson)?.solution(JS);
         Ok(json!({ "name": lesson.name(), "stub": text.trim_start(), "solution": solution }))
     };
     let exercises = folder.lesson.exercises().into_iter().map(exercise).collect::<Result<Value, String>>()?;
-    let checks = folder.syllabus.check.iter().map(|check| respell(&check.asks));
-    let questions =
-        folder.syllabus.question.iter().map(|it| json!({ "asks": respell(&it.asks), "choices": it.choices }));
-    let scenarios = folder.syllabus.scenario.iter().map(|(name, it)| json!({ "name": name, "title": it.get("title") }));
+    let checks = folder.syllabus.check.iter().map(|check| words.say(&check.asks));
+    let questions = folder.syllabus.question.iter().map(|it| {
+        let labels = Vec::from_iter(it.choices.iter().map(|choice| dictionary.tr(choice)));
+        json!({ "asks": words.say(&it.asks), "choices": it.choices, "labels": labels })
+    });
+    let scenarios = folder.syllabus.scenario.iter().map(|(name, it)| json!({ "name": name, "title": it.get("title").and_then(|title| Some(dictionary.tr(title.as_str()?))) }));
     Ok(json!({
         "exercises": exercises,
         "checks": checks.collect::<Value>(),
@@ -106,19 +128,20 @@ fn describe(folder: &Folder) -> Result<Value, String> {
 }
 
 /// Reports each check that passes as progress, and returns the first that does not.
-fn check(folder: &Folder, progress: Progress<'_>) -> Result<Value, String> {
+fn check(words @ Words { folder, dictionary }: &Words, progress: Progress<'_>) -> Result<Value, String> {
     let passed = |_: &Check, ran| {
-        progress(&json!({ "ran": ran }).to_string());
+        progress(&json!({ "ran": dictionary.say(&ran) }).to_string());
     };
     let failure = folder.run_checks(|trial| trial.run(folder.lesson), passed)?;
-    Ok(json!({ "failure": failure.map(|failure| explain(folder, &failure)) }))
+    Ok(json!({ "failure": failure.map(|failure| explain(words, &failure)) }))
 }
 
-fn explain(folder: &Folder, failure: &Failure<'_>) -> Value {
-    let respell = |text: &String| folder.respell_in(JS, text);
+fn explain(words @ Words { folder, dictionary }: &Words, failure: &Failure<'_>) -> Value {
     let (broke, advice) = (failure.broke.as_ref(), failure.advice.as_ref());
-    let story =
-        broke.map(|it| if failure.is_case() { respell(&folder.values_in(JS, &it.story)) } else { it.story.clone() });
+    let story = broke.map(|it| match failure.is_case() {
+        true => folder.respell_in(JS, &dictionary.say(&folder.values_in(JS, &it.story))),
+        false => it.story.to_string(),
+    });
     // A case is shown by a run in which the answer does harm.
     let harm = failure.is_case().then(|| folder.find_harm(failure, |trial| trial.run(folder.lesson))).flatten();
     let run = harm.as_ref().unwrap_or(failure);
@@ -131,7 +154,7 @@ fn explain(folder: &Folder, failure: &Failure<'_>) -> Value {
         "isCase": failure.is_case(),
         "isGuess": failure.is_run() || folder.is_guess(failure),
         "again": again,
-        "look": advice.map(|advice| respell(&advice.look)),
-        "hints": advice.iter().flat_map(|advice| &advice.hints).map(respell).collect::<Value>(),
+        "look": advice.map(|advice| words.say(&advice.look)),
+        "hints": advice.iter().flat_map(|advice| &advice.hints).map(|hint| words.say(hint)).collect::<Value>(),
     })
 }

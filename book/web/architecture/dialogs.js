@@ -1,10 +1,9 @@
 // What opens in front of the page: a failure that plays, the capacity, and a link to share.
-import { afterName } from '../../../crates/render/src/explorer/page/graph/words.js';
 import { showDialog } from '../playground/notices.js';
 import { linkTo, showShared } from '../playground/share.js';
 import { WORDS } from '../playground/strings.js';
 import { ClusterView, html, modelOf, prefersStill, withCode } from '../shell/explorer.js';
-import { recognised, t } from '../shell/language.js';
+import { said, t } from '../shell/language.js';
 import { PATIENCE } from './analysis.js';
 import { reasons } from './dom.js';
 import { keysOf } from './system.js';
@@ -74,8 +73,7 @@ function limits({ summary: { without_faults: healthy, with_faults: faulty, recov
 
 /** A cause from the call graph, or sentences of `results/limit.rs`, in the reader's language. @param {string} text */
 function explanation(text) {
-  const cause = text.split(' ')[0] + afterName(text);
-  return cause === text ? text.split(/(?<=\.) /).map((sentence) => recognised('narration of impact', sentence)).join(' ') : cause;
+  return said(text, 'narration of impact', 'services');
 }
 
 /** @param {string} title @param {string} answer @param {string[] | null} details */

@@ -2,7 +2,7 @@
 import { span } from '../../../crates/render/src/explorer/page/run/numbers.js';
 import { addChange } from '../playground/edits.js';
 import { button, html, set, withCode } from '../shell/explorer.js';
-import { recognised, t, translated } from '../shell/language.js';
+import { said, t, translated } from '../shell/language.js';
 import { arrange, showOnce } from './dom.js';
 import { put } from './edits.js';
 import { FAULTS, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence, whose } from './losses.js';
@@ -20,7 +20,7 @@ const GUESSES = {
 };
 
 /** A sentence that `impact` has written. @param {string} text */
-const told = (text) => withCode(recognised('narration of impact', text));
+const told = (text) => withCode(said(text, 'narration of impact', 'services'));
 
 export class RankingView {
   /** A row keeps its element from one text to the next, and so stays open. @type {Map<string, HTMLDetailsElement>} */

@@ -1,7 +1,7 @@
 // A live figure of runs: the reader's run takes the place of one panel, and gets a row in the table.
 import { drawOver } from '../../generator/draw/charts.js';
 import { brokenOf, mostOf, numbersOf, seenOf, standingOf } from '../../generator/numbers.js';
-import { edition, recognised, t, translated } from '../shell/language.js';
+import { edition, said, t, translated } from '../shell/language.js';
 import { scenarioText } from '../simulator/client.js';
 import { addressOf } from '../simulator/files.js';
 import { element, parsed, quoted, rowOf, standIn } from './dom.js';
@@ -60,7 +60,7 @@ export function runsView(figure, live) {
       rows.replaceChildren(now, ...(before ? [row(t`Before: ${names.before}`, before)] : []));
       const [first] = brokenOf(result.summary);
       const label = (/** @type {string} */ word) => element('strong', {}, t`${word}:`, ' ');
-      const seen = first && seenOf({ ...first, seen: recognised('violations', first.seen ?? 'it never happened') }).replace(/。$/, '');
+      const seen = first && seenOf({ ...first, seen: said(first.seen ?? 'it never happened', 'violations') }).replace(/。$/, '');
       found.replaceChildren(...(first ? [label(t`Promised`), t`${translated(first.claim)}.`, element('br', {}), label(t`Found`), t`${seen}.`] : []));
       return [...now.cells].map((cell, column) => `${column > 0 ? table.rows[0].cells[column].textContent : ''} ${cell.textContent}`).join(';');
     },

@@ -1,8 +1,13 @@
 // A live study: its table with the reader's parameters.
 import { drawBars, resultsOf } from '../../generator/draw/bars.js';
 import { capital } from '../../generator/text.js';
-import { recognised, t, translated } from '../shell/language.js';
+import { said, t, translated, withNumbersApart } from '../shell/language.js';
 import { element, parsed, quoted, rowOf, standIn } from './dom.js';
+
+/** A case has the translation of its title in the still figure, whatever its numbers are. @param {string} title */
+function titleOf(title) {
+  return said(withNumbersApart(translated(title)), 'studies');
+}
 
 /** A study makes many runs. */
 const PATIENCE = 20;
@@ -26,7 +31,7 @@ export function studyView(figure, { study, pattern, set, trials, cases }) {
       rows.replaceChildren(...drawBars(results, before).map(([bar, expected, measured], index) => {
         const { title, agrees } = results[index];
         const deviation = agrees === false ? element('small', { className: 'broken' }, ' ✗ ', t`deviates`) : '';
-        return rowOf(table, [[recognised('studies', translated(capital(title))), parsed(bar)], [expected], [parsed(measured), deviation]]);
+        return rowOf(table, [[titleOf(capital(title)), parsed(bar)], [expected], [parsed(measured), deviation]]);
       }));
       return [...rows.rows].map(({ cells }) => `${cells[0].textContent}: ${cells[2].textContent}`).join('; ');
     },

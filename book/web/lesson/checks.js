@@ -1,6 +1,6 @@
 // The list of checks, and below it what came of them: the story of a failure with advice and hints, or the grade.
 import { element } from '../figures/dom.js';
-import { recognised, t } from '../shell/language.js';
+import { t } from '../shell/language.js';
 import { Refusal } from '../simulator/refusal.js';
 import { markLinks } from './marks.js';
 import { button, columns, prose, reasonOf } from './parts.js';
@@ -47,7 +47,7 @@ export class Checks {
     this.#mark(passed, 'running');
     try {
       const { failure, printed } = await this.lab.check(this.files.answers, (ran) => {
-        this.rows[passed].lastChild?.replaceWith(element('small', {}, recognised('grades', ran)));
+        this.rows[passed].lastChild?.replaceWith(element('small', {}, ran));
         passed += 1;
         this.#mark(passed, 'running');
       });

@@ -1,10 +1,11 @@
 // Requests about a lesson. `book/modules/examples/lessons.rs` is the other side.
+import { entriesOf } from '../shell/language.js';
 import { Refusal } from '../simulator/refusal.js';
 import { Thread } from '../simulator/thread.js';
 
 /**
  * @typedef {{ name: string, stub: string, solution: string | null }} Exercise
- * @typedef {{ asks: string, choices: string[] }} Question
+ * @typedef {{ asks: string, choices: string[], labels: string[] }} Question
  * @typedef {{ exercises: Exercise[], checks: string[], questions: Question[], scenarios: { name: string, title: string | null }[], versions: string[] }} Lesson
  * @typedef {{ scenario: string, version: string, seed: number | null }} Scene
  * @typedef {{ name: string, story: string | null, isCase: boolean, isGuess: boolean, again: Scene | null, look: string | null, hints: string[] }} Failure
@@ -24,7 +25,7 @@ export class Lab {
 
   /** @template T @param {object} request @param {import('../simulator/types.js').Options<{ ran?: string }>} options */
   async #ask(request, options) {
-    const answer = await this.#thread.ask('lessons', { lesson: this.name, ...request }, options);
+    const answer = await this.#thread.ask('lessons', { lesson: this.name, translations: entriesOf('lab', 'grades'), ...request }, options);
     if (answer.error) throw new Refusal('input', String(answer.error));
     return /** @type {T & { printed: string[] }} */ (answer);
   }

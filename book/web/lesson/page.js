@@ -1,8 +1,7 @@
 // Puts the parts of a lesson together. The reader's code runs only when they ask for a check, a grade or a run.
 import { element } from '../figures/dom.js';
-import { loadCatalogue, t } from '../shell/language.js';
+import { edition, loadCatalogue, t } from '../shell/language.js';
 import { Checks } from './checks.js';
-import { withTranslatedComments } from './comments.js';
 import { Files } from './files.js';
 import { Lab } from './lab.js';
 import { quizOf } from './quiz.js';
@@ -14,11 +13,13 @@ const PARTS = t`These are your answers to the other lessons. What you change her
 /** @param {string} name */
 export async function open(name) {
   const lab = new Lab(name);
-  const lesson = await lab.describe();
-  // A lesson that is made of others gives their advice too.
-  await Promise.all([{ name }, ...lesson.exercises].map((one) => loadCatalogue(`lessons/${one.name}`)));
-  const exercises = lesson.exercises.map((exercise) => ({ ...exercise, stub: withTranslatedComments(exercise.stub) }));
-  const files = new Files(exercises, { onChange: () => checks.outdate(), onCheck: () => checks.run() });
+  let lesson = await lab.describe();
+  if (edition()) {
+    // A lesson that is made of others has their texts too, and only its description names them.
+    await Promise.all([{ name }, ...lesson.exercises].map((one) => loadCatalogue(`lessons/${one.name}`)));
+    lesson = await lab.describe();
+  }
+  const files = new Files(lesson.exercises, { onChange: () => checks.outdate(), onCheck: () => checks.run() });
   const scenarios = new Scenarios(lab, lesson, () => files.answers);
   /** @type {Checks} */
   const checks = new Checks(lab, lesson, files, (scene) => scenarios.watch(scene));

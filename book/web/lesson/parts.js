@@ -1,14 +1,12 @@
 // Small elements of a lesson's page. The lab's texts and the reader's stay text.
 import { withCode } from '../../../crates/render/src/explorer/page/graph/elements.js';
 import { element } from '../figures/dom.js';
-import { recognised } from '../shell/language.js';
 import { Refusal } from '../simulator/refusal.js';
 import { withoutCommands } from './commands.js';
 
 /** A text in which backticks mark code. @param {string} text */
 export function prose(text) {
-  const said = text.split('\n\n').map((paragraph) => recognised('lab', withoutCommands(paragraph))).join(' ');
-  return withCode(said);
+  return withCode(withoutCommands(text));
 }
 
 /** A text with columns. It scrolls sideways, also by keyboard. @param {string} text */

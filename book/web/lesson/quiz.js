@@ -1,14 +1,14 @@
 // The quiz: a form for each question. The simulator computes the answer after the reader has given one.
 import { element } from '../figures/dom.js';
-import { recognised, t } from '../shell/language.js';
+import { t } from '../shell/language.js';
 import { prose, reasonOf } from './parts.js';
 import { note, standingOf } from './progress.js';
 
 /** @import { Lab, Question } from './lab.js' */
 
 /** @param {Lab} lab @param {Question} question @param {number} place */
-function formOf(lab, { asks, choices }, place) {
-  const choice = (/** @type {string} */ value) => element('label', {}, element('input', { type: 'radio', name: 'said', value, required: true }), element('span', {}, ...prose(value)));
+function formOf(lab, { asks, choices, labels }, place) {
+  const choice = (/** @type {string} */ value, /** @type {number} */ index) => element('label', {}, element('input', { type: 'radio', name: 'said', value, required: true }), element('span', {}, ...prose(labels[index])));
   const inputs = choices.length > 0 ? choices.map(choice) : [element('input', { name: 'said', required: true, ariaLabel: t`Your answer` })];
   const legend = element('legend', {}, element('b', {}, `${place + 1}. `), ...prose(asks));
   const submit = element('button', {}, t`Answer`);
@@ -21,8 +21,7 @@ function formOf(lab, { asks, choices }, place) {
     try {
       const { isRight, answer, why } = await lab.quiz(place, field.value);
       form.className = isRight ? 'passed' : 'failed';
-      const said = recognised('lab', answer);
-      verdict.replaceChildren(element('b', {}, isRight ? t`Right: ${said}.` : t`No: ${said}.`), ' ', ...prose(why));
+      verdict.replaceChildren(element('b', {}, isRight ? t`Right: ${answer}.` : t`No: ${answer}.`), ' ', ...prose(why));
     } catch (error) {
       verdict.replaceChildren(reasonOf(error));
     }

@@ -1,6 +1,6 @@
 // Runs a scenario of the lesson with the reader's version or a known one, and plays it.
 import { element } from '../figures/dom.js';
-import { recognised, t } from '../shell/language.js';
+import { t } from '../shell/language.js';
 import { columns, reasonOf } from './parts.js';
 
 /** @import { Answers, Lab, Lesson, Scene } from './lab.js' */
@@ -18,7 +18,7 @@ export class Scenarios {
   constructor(lab, { scenarios, versions }, answers) {
     this.lab = lab;
     this.answers = answers;
-    this.scenario = element('select', {}, ...scenarios.map(({ name, title }) => new Option(title ? t`${name}: ${recognised('lab', title)}` : name, name)));
+    this.scenario = element('select', {}, ...scenarios.map(({ name, title }) => new Option(title ? t`${name}: ${title}` : name, name)));
     this.version = element('select', {}, new Option(t`yours`, 'yours'), ...versions.map((name) => new Option(name)));
     const field = (/** @type {string} */ name, /** @type {Node} */ input) => element('label', {}, name, input);
     const form = element('form', {}, field(t`Scenario`, this.scenario), field(t`Version`, this.version), field(t`Seed`, this.#seed), this.#button);

@@ -1,6 +1,6 @@
 // What came of a run: in a few words, and in full.
 import { blameWords, button, html, moment } from '../shell/explorer.js';
-import { recognised, t, translated } from '../shell/language.js';
+import { said, t, translated } from '../shell/language.js';
 import { WORDS } from './strings.js';
 
 /**
@@ -36,8 +36,8 @@ export function details({ properties, expectations = [], digest }, { about, card
   const listed = properties.filter((one) => one.purpose !== 'self-check' || toneOf(one) === 'wrong');
   const rows = listed.sort((one, other) => rankOf(one) - rankOf(other)).map((property) => {
     const { name, claim = '', at_ns: at, status } = property;
-    if (property.untested) return row(toneOf(property), name, translated(claim), html('p', {}, t`Not tested: ${recognised('violations', property.untested)}`));
-    const seen = recognised('violations', property.seen ?? '');
+    if (property.untested) return row(toneOf(property), name, translated(claim), html('p', {}, t`Not tested: ${said(property.untested, 'violations')}`));
+    const seen = said(property.seen ?? '', 'violations');
     const notes = [at !== undefined && words.at(moment(at, 1e6)), status === 'met' && words.expected].filter(Boolean);
     const blamed = (property.weak_settings ?? []).map((weak) => html('p', { class: 'cure' }, blameWords(weak).replaceAll('`', '')));
     const link = at === undefined ? [] : [button(words.show, { class: 'button' }, () => show(at))];

@@ -1,5 +1,5 @@
 // The simulator as a page uses it. Each method sends a request to the module that can answer it, and rejects with a `Refusal`.
-import { loadCatalogue, t } from '../shell/language.js';
+import { keepTemplates, loadCatalogue, t } from '../shell/language.js';
 import { compiled, site } from './files.js';
 import { Panic, Refusal } from './refusal.js';
 import { Thread } from './thread.js';
@@ -33,6 +33,7 @@ async function moduleOf(pattern) {
 
 /** @template T @param {Record<string, unknown>} answer @returns {T} */
 function resultOf(answer) {
+  keepTemplates(/** @type {Parameters<keepTemplates>[0]} */ (answer.templates));
   if (!answer.error) return /** @type {T} */ (answer);
   const { message, help, mistakes } = /** @type {Refused} */ (answer.error);
   throw new Refusal('input', message, help, mistakes);

@@ -6,14 +6,15 @@
 
 use super::Property;
 use faultlab_core::actor::{Actor, Counter, Effect, FirstChoice, Input, Node, Protocol};
-use faultlab_core::engine::{NodeId, Span, SpanRange};
+use faultlab_core::engine::{NodeId, Span, SpanRange, Text};
 use faultlab_core::sim::{Panic, World, panic_text};
+use faultlab_core::text;
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 /// The first rule that a continuation breaks, and how.
-pub type Ruling<T = ()> = Result<T, (&'static Property, String)>;
+pub type Ruling<T = ()> = Result<T, (&'static Property, Text)>;
 
 /// A message that a copy has sent.
 #[derive(Clone, Debug)]
@@ -216,12 +217,12 @@ impl<'w, P: Protocol> Fork<'w, P> {
     ///
     /// # Errors
     /// If the rule does not hold.
-    pub fn demand(&self, holds: bool, claim: &'static Property, id: NodeId, mistake: &str) -> Ruling {
+    pub fn demand(&self, holds: bool, claim: &'static Property, id: NodeId, mistake: impl Into<Text>) -> Ruling {
         if holds { Ok(()) } else { Err(self.blame(claim, id, mistake)) }
     }
 
     /// The error of a rule that does not hold.
-    pub fn blame(&self, claim: &'static Property, id: NodeId, mistake: &str) -> (&'static Property, String) {
-        (claim, format!("{} would {mistake}", self.world.info(id).name))
+    pub fn blame(&self, claim: &'static Property, id: NodeId, mistake: impl Into<Text>) -> (&'static Property, Text) {
+        (claim, text!("{} would {}", self.world.info(id).name, mistake.into()))
     }
 }

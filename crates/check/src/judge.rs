@@ -4,9 +4,10 @@ use super::Observations;
 use super::history::History;
 use super::{Finding, Findings, Interest, Kind, Monitor, Property, Remark};
 use faultlab_core::actor::Protocol;
-use faultlab_core::engine::Time;
 use faultlab_core::engine::trace::RecordId;
+use faultlab_core::engine::{Text, Time};
 use faultlab_core::sim::{End, World};
+use faultlab_core::text;
 
 /// How a property broke first.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +19,7 @@ pub struct Violation {
     /// How many events had been handled, this one included; `None` if it was seen when the run was over.
     pub event: Option<u64>,
     /// What was seen.
-    pub text: String,
+    pub text: Text,
     /// The record of an earlier event that it contradicts, if the monitor knows of one.
     pub against: Option<RecordId>,
 }
@@ -95,7 +96,7 @@ impl<P: Protocol> Judge<P> {
 
     /// Looks at the world after an event. Returns the properties that broke just now, with what was seen.
     #[inline]
-    pub fn step(&mut self, world: &World<P>, record: RecordId) -> Vec<(&'static str, String)> {
+    pub fn step(&mut self, world: &World<P>, record: RecordId) -> Vec<(&'static str, Text)> {
         let mut broken = Vec::new();
         self.step_into(world, record, &mut broken);
         broken
@@ -103,7 +104,7 @@ impl<P: Protocol> Judge<P> {
 
     /// The same for a loop that keeps one list, and so need not make and drop an empty one for each event.
     #[inline(always)]
-    pub fn step_into(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, String)>) {
+    pub fn step_into(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, Text)>) {
         if self.awaited.covers(world) {
             return self.wake(world, record, broken);
         }
@@ -114,7 +115,7 @@ impl<P: Protocol> Judge<P> {
 
     /// Shows an event that a monitor has waited for. All monitors keep their order, because that of their findings is part of a trace.
     #[inline(never)]
-    fn wake(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, String)>) {
+    fn wake(&mut self, world: &World<P>, record: RecordId, broken: &mut Vec<(&'static str, Text)>) {
         self.constant.clear();
         self.awaited = Interest::NONE;
         for (place, watch) in self.monitors.iter_mut().enumerate() {
@@ -159,7 +160,7 @@ impl<P: Protocol> Judge<P> {
         for (doubt, whys) in doubts {
             let claim = doubt.property();
             if !whys.is_empty() {
-                observations.unknown.push((claim.name, whys.join(" · ")));
+                observations.unknown.push((claim.name, Text::join(whys, " · ")));
                 judged.push(Judged { claim, standing: PropertyStatus::Unknown });
             } else if claim.kind == Kind::Sometimes {
                 judged.push(Judged { claim, standing: PropertyStatus::Happened(world.now()) });
@@ -176,7 +177,7 @@ impl<P: Protocol> Watch<P> {
         world: &World<P>,
         record: RecordId,
         findings: &mut Findings,
-        broken: &mut Vec<(&'static str, String)>,
+        broken: &mut Vec<(&'static str, Text)>,
     ) {
         self.monitor.step(world, findings);
         if !findings.found.is_empty() {
@@ -189,7 +190,7 @@ fn panic_standing<P: Protocol>(world: &World<P>, record: RecordId) -> PropertySt
     match world.panic() {
         None => PropertyStatus::Held,
         Some(panic) => {
-            let text = format!("{} panicked: {}", world.info(panic.node).name, panic.text);
+            let text = text!("{} panicked: {}", world.info(panic.node).name, panic.text);
             PropertyStatus::Broken(Violation {
                 time: world.now(),
                 record,
@@ -226,7 +227,7 @@ impl Ledger {
         time: Time,
         record: RecordId,
         event: Option<u64>,
-        broken: &mut Vec<(&'static str, String)>,
+        broken: &mut Vec<(&'static str, Text)>,
     ) {
         for (name, finding) in findings.found.drain(..) {
             if let Finding::Declared(property) = &finding

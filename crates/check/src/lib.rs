@@ -28,6 +28,7 @@ pub mod violation;
 mod witness;
 
 pub use doubt::Doubt;
+use faultlab_core::engine::Text;
 pub use faultlab_core::sim::Remark;
 pub use faultlab_history::{
     Verdict, convergence, history, judgement, linearizability, models, sequential, sessions, story, transactions,
@@ -158,9 +159,9 @@ pub trait Monitor<P: Protocol>: Send {
 /// What a monitor found out about one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Finding {
-    Broken(String, Option<RecordId>),
+    Broken(Text, Option<RecordId>),
     Happened,
-    Unknown(String),
+    Unknown(Text),
     /// The monitor tests this property too.
     Declared(Property),
 }
@@ -171,13 +172,13 @@ pub struct Findings {
     found: Vec<(&'static str, Finding)>,
     remarks: Vec<Remark>,
     observations: Observations,
-    doubts: BTreeMap<Doubt, Vec<String>>,
+    doubts: BTreeMap<Doubt, Vec<Text>>,
     panic: Option<Violation>,
 }
 
 impl Findings {
     /// A copy of a node has panicked. That breaks `no-panic`, which is no property of any monitor.
-    fn panicked<P: Protocol>(&mut self, world: &World<P>, text: String) {
+    fn panicked<P: Protocol>(&mut self, world: &World<P>, text: Text) {
         let event = Some(world.stats().events);
         self.panic.get_or_insert(Violation {
             time: world.now(),
@@ -204,7 +205,7 @@ impl Findings {
     }
 
     /// The property is broken; `what` was seen, in a sentence.
-    pub fn violated(&mut self, property: &Property, what: impl Into<String>) {
+    pub fn violated(&mut self, property: &Property, what: impl Into<Text>) {
         self.broken(property.name, what);
     }
 
@@ -214,27 +215,27 @@ impl Findings {
     }
 
     /// The property `name` is broken; `what` was seen, in a sentence.
-    pub fn broken(&mut self, name: &'static str, what: impl Into<String>) {
+    pub fn broken(&mut self, name: &'static str, what: impl Into<Text>) {
         self.found.push((name, Finding::Broken(what.into(), None)));
     }
 
     /// As [`broken`](Self::broken), where what was seen contradicts an earlier event: the story of the violation is then that of
     /// both. `earlier` is what [`World::last_record`] was after it.
-    pub fn broken_against(&mut self, name: &'static str, earlier: RecordId, what: impl Into<String>) {
+    pub fn broken_against(&mut self, name: &'static str, earlier: RecordId, what: impl Into<Text>) {
         self.found.push((name, Finding::Broken(what.into(), Some(earlier))));
     }
 
     /// It is unknown whether the property `name` holds; `why` gives the reason in a sentence. Never a pass.
-    pub fn unknown(&mut self, name: &'static str, why: impl Into<String>) {
+    pub fn unknown(&mut self, name: &'static str, why: impl Into<Text>) {
         self.found.push((name, Finding::Unknown(why.into())));
     }
 
     /// The run proves less than a pass would claim, for each of these reasons. Without any, it was checked for this doubt and is free of it.
-    pub fn doubt(&mut self, doubt: Doubt, reasons: impl IntoIterator<Item = String>) {
+    pub fn doubt(&mut self, doubt: Doubt, reasons: impl IntoIterator<Item = impl Into<Text>>) {
         let known = self.doubts.entry(doubt).or_default();
-        for reason in reasons {
+        for reason in reasons.into_iter().map(Into::into) {
             // One reason may quote another as its cause.
-            if !known.iter().any(|earlier| earlier.contains(&reason)) {
+            if !known.iter().any(|earlier| earlier.contains(&*reason)) {
                 known.push(reason);
             }
         }

@@ -3,8 +3,9 @@
 use super::{Findings, Fork, Interest, Memory, Monitor, Property, Ruling};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::{Panic, World};
+use faultlab_core::text;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 /// The event after which the first node is tried. Each further one comes after half as many events again, because copies are costly.
@@ -72,14 +73,14 @@ impl<P: Protocol> Lookahead<P> {
 
 /// Reports what a continuation of `what` breaks.
 #[cold]
-fn play<P: Protocol>(world: &World<P>, what: &str, rules: &dyn Fn() -> Ruling, findings: &mut Findings) {
+fn play<P: Protocol>(world: &World<P>, what: &Text, rules: &dyn Fn() -> Ruling, findings: &mut Findings) {
     match catch_unwind(AssertUnwindSafe(rules)) {
         Ok(Ok(())) => {}
-        Ok(Err((property, text))) => findings.violated(property, format!("in a continuation of {what}, {text}")),
+        Ok(Err((property, text))) => findings.violated(property, text!("in a continuation of {what}, {text}")),
         Err(payload) => {
             let Panic { node, text } = *payload.downcast().unwrap_or_else(|other| resume_unwind(other));
             let name = &world.info(node).name;
-            findings.panicked(world, format!("in a continuation of {what}, {name} would panic: {text}"));
+            findings.panicked(world, text!("in a continuation of {what}, {name} would panic: {text}"));
         }
     }
 }
@@ -114,7 +115,7 @@ impl<P: Protocol> Monitor<P> for Lookahead<P> {
                 self.next = events + events / 2;
                 if world.is_up(node) {
                     self.has_played = true;
-                    play(world, "this run", &|| rules(Fork::new(world), node), findings);
+                    play(world, &text!("this run"), &|| rules(Fork::new(world), node), findings);
                 }
             }
             (Rules::Operation(is_ready, rules), Some(&HistoryEvent::Invoke { id, client, .. }))
@@ -122,7 +123,7 @@ impl<P: Protocol> Monitor<P> for Lookahead<P> {
             {
                 self.next = id.0 * SAMPLE;
                 self.has_played = true;
-                let what = format!("{id} of {}", world.info(client).name);
+                let what = text!("{id} of {}", world.info(client).name);
                 play(world, &what, &|| rules(Fork::new(world), client, id), findings);
             }
             _ => {}

@@ -2,13 +2,13 @@
 
 use super::outcomes::Outcomes;
 use super::witness::FailedHistory;
-use faultlab_core::engine::Share;
+use faultlab_core::engine::{Share, Text};
 
 /// What the monitors of a run have observed.
 #[derive(Clone, Debug, Default)]
 pub struct Observations {
     /// Why properties are unknown, by their names.
-    pub unknown: Vec<(&'static str, String)>,
+    pub unknown: Vec<(&'static str, Text)>,
     /// Why the run has not put properties to the test, by their names.
     pub untested: Vec<(&'static str, &'static str)>,
     /// The keys of settings that did no harm. A replay alone may convict one, because a cure that changes the timing can make a

@@ -9,7 +9,7 @@ use faultlab_render::explorer::{self, Extent, Shown};
 use faultlab_render::text::Locale;
 use faultlab_report::states::States;
 use faultlab_report::timeline::Interval;
-use faultlab_scenario::{AnyScenario, Group, RunOptions, RunReport};
+use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
 use std::cell::LazyCell;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -95,10 +95,8 @@ impl<'a> Ready<'a> {
         if locale != Locale::Chinese {
             return self.page();
         }
-        let has_pattern = |group: &&Group| group.patterns.iter().any(|pattern| pattern.name() == self.report.pattern);
-        let group = self.cx.groups.iter().find(has_pattern).map_or("", |group| group.name);
         let files = Vec::from_iter(self.cx.chinese());
-        explorer::in_chinese(&self.page(), &files, group, self.about, &self.summary)
+        explorer::in_chinese(&self.page(), &files, self.about, &self.summary)
     }
 }
 

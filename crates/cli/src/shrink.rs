@@ -196,11 +196,12 @@ fn remarks(arguments: &Arguments, scenario: &dyn AnyScenario, shrunk: &Shrunk) -
 }
 
 fn count_faults(size: &Size) -> String {
-    count(size.faults as u64, "fault")
+    count(size.faults as u64, "fault").into()
 }
 
 fn count_asked(size: &Size) -> String {
-    size.operations.map_or("the operations of its workload".into(), |operations| count(operations as u64, "operation"))
+    size.operations
+        .map_or("the operations of its workload".into(), |operations| count(operations as u64, "operation").into())
 }
 
 fn say(size: &Size) -> String {

@@ -11,6 +11,7 @@ use super::models::Model;
 use super::models::reading::{Part, parts};
 use super::story::{Picture, Story};
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::text;
 
 /// Judges whether the clients of each key agree in the end.
 pub fn judge<M: Model>(model: &M, history: &History) -> Result<Judgement, BadHistory> {
@@ -75,6 +76,6 @@ fn broken<O>(history: &History, part: &Part<'_, O>, last: &OrderedMap<u32, (Datu
     shown.sort_unstable();
     let story = Story::of(history, format!("No convergence{of_key}"), conflict.clone(), &shown, &[], &sources);
     let detail = serde_json::json!({ "key": part.key, "reads": sources.iter().map(tell).collect::<Vec<_>>() });
-    let headline = format!("no convergence{of_key}: {conflict}");
+    let headline = text!("no convergence{of_key}: {conflict}");
     Judgement { verdict: Verdict::Fail, headline, text, detail, picture: Some(Picture::Lanes(story)) }
 }

@@ -23,6 +23,7 @@ use super::models::Model;
 use super::models::reading::{Part, parts};
 use super::story::{Picture, Story};
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::text;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 use std::collections::VecDeque;
@@ -229,7 +230,7 @@ fn broken<O>(history: &History, part: &Part<'_, O>, name: &str, cycle: &[Demand]
         text.push_str(&format!("  first  {}\n  then   {}\n\n", tell(&before), tell(&after)));
     }
     let conflict = format!("{} contradicts what went before in its session or in others", tell(&cycle[0].because[1]));
-    let headline = format!("{name} is broken{of_key}: {conflict}");
+    let headline = text!("{name} is broken{of_key}: {conflict}");
     let culprits = [cycle[0].because[1]];
     let story = Story::of(history, format!("Broken: {name}{of_key}"), conflict, &shown, &[], &culprits);
     let detail = serde_json::json!({ "guarantee": name, "key": part.key, "operations": shown.iter().map(tell).collect::<Vec<_>>() });

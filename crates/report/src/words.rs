@@ -85,7 +85,7 @@ pub fn words(what: &RecordKind, name: impl Fn(NodeId) -> String) -> String {
         RecordKind::Note { name, amount } => format!("counts {name} +{amount}"),
         RecordKind::FaultBegin { text, .. } => format!("fault begins: {text}"),
         RecordKind::FaultEnd { fault } => format!("fault {} ends", fault + 1),
-        RecordKind::Settle { text, .. } => text.clone(),
+        RecordKind::Settle { text, .. } => text.to_string(),
         RecordKind::Crash { lost_writes: 0 } => "crashes".into(),
         RecordKind::Crash { lost_writes: 1 } => "crashes and loses 1 write".into(),
         RecordKind::Crash { lost_writes } => format!("crashes and loses {lost_writes} writes"),

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::cases::Cases;
+use faultlab_core::text;
 
 /// Reads `1@1 2@1`: commands, and the terms of the leaders that added them.
 fn entries(text: &str) -> Vec<Entry> {
@@ -40,7 +41,7 @@ pub(super) fn cases(part: &dyn Append, cases: &mut Cases<'_>) {
     for ((about_log, about_answer), log, (sent, before, before_term), right, answer) in TABLE {
         let (log, right) = (entries(log), entries(right));
         let sent = Entries { before: *before, before_term: *before_term, entries: entries(sent) };
-        let given = format!("Log {log:?}, sent {sent:?}");
+        let given = text!("Log {log:?}, sent {sent:?}");
         let become_of = || {
             let mut log = log.clone();
             part.on_append(&mut log, &sent);
@@ -50,7 +51,7 @@ pub(super) fn cases(part: &dyn Append, cases: &mut Cases<'_>) {
         let cut = &log[..log.len().min(before.saturating_sub(1))];
         let may_be_cut = answer.is_none() && log.len() >= *before;
         let accepts = |yours: &Vec<Entry>| *yours == right || may_be_cut && yours == cut;
-        cases.accept(about_log, &given, "the log", format!("{right:?}"), become_of, accepts);
+        cases.accept(about_log, &given, "the log", text!("{right:?}"), become_of, accepts);
         cases.equal(about_answer, &given, "what is returned", *answer, || part.on_append(&mut log.clone(), &sent));
     }
 }

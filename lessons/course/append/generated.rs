@@ -3,6 +3,7 @@
 use super::*;
 use crate::cases::Cases;
 use crate::generated::Input;
+use faultlab_core::text;
 
 pub(super) fn cases(part: &dyn Append, cases: &mut Cases<'_>) {
     cases.generated(2_000, &|input| {
@@ -18,13 +19,13 @@ pub(super) fn cases(part: &dyn Append, cases: &mut Cases<'_>) {
         let end = input.count(before..=leaders.len());
         let sent = Entries { before, before_term, entries: leaders[before..end].to_vec() };
 
-        input.given(format_args!("Log {log:?}, sent {sent:?}"));
+        input.given(text!("Log {log:?}, sent {sent:?}"));
         let (mut right, mut yours) = (log.clone(), log.clone());
         let answer = reference::Answer.on_append(&mut right, &sent);
         let returned = part.on_append(&mut yours, &sent);
         // A server that refuses may remove the entry that differs, and what follows it.
         let is_cut = answer.is_none() && log.len() >= before && yours == log[..before - 1];
-        input.accept("the log", &format_args!("{right:?}"), &yours, yours == right || is_cut);
+        input.accept("the log", format!("{right:?}"), &yours, yours == right || is_cut);
         input.equal("what is returned", answer, returned);
     });
 }

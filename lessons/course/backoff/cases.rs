@@ -12,12 +12,12 @@ pub(super) fn cases(part: &dyn Retries, cases: &mut Cases<'_>) {
         pauses
     };
     for (case, attempts, longest) in [("base", 1, BASE), ("doubles", 2, 200), ("doubles", 3, 400), ("cap", 4, CAP), ("cap", 9, CAP)] {
-        let given = format!("Attempt number {attempts} has failed for 200 calls");
+        let given = text!("Attempt number {attempts} has failed for 200 calls");
         let is_close = |yours: &Millis| (longest * 9 / 10..=longest).contains(yours);
-        cases.accept(case, &given, "their longest pause", format!("{longest} or a little less"), || pauses(attempts)[199], is_close);
+        cases.accept(case, &given, "their longest pause", text!("{longest} or a little less"), || pauses(attempts)[199], is_close);
         let below = |share: i64| pauses(attempts).iter().filter(|pause| (0..longest * share / 4).contains(pause)).count();
         let is_even = |yours: &[usize; 3]| yours.iter().zip([50, 100, 150]).all(|(yours, right)| yours.abs_diff(right) < 22);
-        let what = format!("how many pause for less than a quarter, half and three quarters of {longest} ms");
+        let what = text!("how many pause for less than a quarter, half and three quarters of {longest} ms");
         let spread = if longest == CAP { "jitter-at-the-cap" } else { "jitter" };
         cases.accept(spread, &given, &what, "about [50, 100, 150]", || [1, 2, 3].map(below), is_even);
     }

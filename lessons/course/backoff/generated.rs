@@ -6,14 +6,14 @@ pub(super) fn cases(part: &dyn Retries, cases: &mut Cases<'_>) {
     cases.generated(1_000, &|input| {
         let (attempts, random) = (input.int(1..=100), input.int(0..=1_999_999_999));
         let (yours, longest) = (call!(input, part.pause(attempts, random)), longest(attempts));
-        input.accept("the result", &format_args!("from 0 to {longest}"), &yours, (0..=longest).contains(&yours));
+        input.accept("the result", text!("from 0 to {longest}"), &yours, (0..=longest).contains(&yours));
     });
     cases.generated(300, &|input| {
         let attempts = input.count(1..=100) as i64;
-        input.given(format_args!("Attempt number {attempts} has failed for 20 calls"));
+        input.given(text!("Attempt number {attempts} has failed for 20 calls"));
         let yours = (1..=20).map(|call| part.pause(attempts, call * 99_999_989)).max().unwrap_or(0);
         let half = longest(attempts) / 2;
-        input.accept("their longest pause", &format_args!("above {half}"), &yours, yours > half);
+        input.accept("their longest pause", text!("above {half}"), &yours, yours > half);
     });
     cases.generated(1_000, &|input| {
         let (attempts, pause) = (input.int(1..=ATTEMPTS + 2), input.int(0..=CAP));

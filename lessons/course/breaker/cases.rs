@@ -111,7 +111,7 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
     is("late-failure", given, &results(5, &[(10_900, Late(false))]), 15_100, Seen::HalfOpen);
 
     let mut again = |case, requests: u64, retries: u64, right: bool| {
-        let given = format!("In the last ten seconds there were {requests} requests and {retries} retries");
+        let given = text!("In the last ten seconds there were {requests} requests and {retries} retries");
         cases.equal(case, given, "the answer of `may_retry`", right, || part.may_retry(requests, retries));
     };
     again("a-few-retries", 50, 0, true);

@@ -37,13 +37,11 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                         wait += 1;
                     }
                     now = now + span(wait);
-                    return input.given(format_args!("Then {wait} ms pass"));
+                    return input.given(text!("Then {wait} ms pass"));
                 }
             };
             match step {
-                Fail => {
-                    input.given(format_args!("The server wants to send {requests} more, and each that passes fails"))
-                }
+                Fail => input.given(text!("The server wants to send {requests} more, and each that passes fails")),
                 Succeed => input.given("It wants to send one, which succeeds if it passes"),
                 Late(true) => input.given("A request that is under way succeeds"),
                 Late(false) => input.given("A request that is under way fails"),
@@ -75,8 +73,8 @@ pub(super) fn cases(part: &dyn Calls, cases: &mut Cases<'_>) {
                 };
                 let later = millis(last.since(now));
                 let what = match ok {
-                    true => format!("if an old request succeeds now, whether one passes {later} ms later"),
-                    false => format!("if an old request fails now, whether one passes {later} ms later"),
+                    true => text!("if an old request succeeds now, whether one passes {later} ms later"),
+                    false => text!("if an old request fails now, whether one passes {later} ms later"),
                 };
                 input.equal(&what, passes(&reference::Answer, right), passes(part, yours));
             }

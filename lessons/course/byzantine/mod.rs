@@ -37,11 +37,11 @@ pub static LESSON: Lesson = Lesson::new("byzantine", &Simulated::<world::Validat
 #[rustfmt::skip]
 fn cases(part: &dyn Votes, cases: &mut Cases<'_>) {
     for (validators, right) in [(4, 1), (7, 2), (3, 0), (6, 1), (100, 33), (1, 0)] {
-        cases.equal("a-third", format!("There are {validators} validators"), "the number that may lie", right, || part.tolerated(validators));
+        cases.equal("a-third", text!("There are {validators} validators"), "the number that may lie", right, || part.tolerated(validators));
     }
     let rows = [("overlap", 4, 3), ("overlap", 7, 5), ("overlap", 100, 67), ("any-size", 5, 4), ("any-size", 6, 4), ("any-size", 9, 6)];
     for (case, validators, right) in rows {
-        cases.equal(case, format!("There are {validators} validators"), "the quorum", right, || part.quorum(validators));
+        cases.equal(case, text!("There are {validators} validators"), "the quorum", right, || part.quorum(validators));
     }
     let decide = |votes: &[(i64, i64)]| part.decide(&votes.iter().map(|&(voter, block)| Vote { voter, block }).collect::<Vec<_>>(), 3);
     cases.table("the decision with a quorum of 3", decide, [

@@ -6,14 +6,14 @@ use crate::generated::Input;
 pub(super) fn cases(part: &dyn Release, cases: &mut Cases<'_>) {
     cases.generated(25, &|input| {
         let (first, percent) = (input.int(1..=5_000_000_000), input.count(0..=100) as i64);
-        input.given(format_args!("Customers {first} to {} come at {percent} %", first + 99));
+        input.given(text!("Customers {first} to {} come at {percent} %", first + 99));
         let yours = (first..first + 100).filter(|customer| part.gets_canary(*customer, percent)).count();
         input.equal("the number of those who get the canary", percent, yours as i64);
     });
     cases.generated(700, &|input| {
         let (customer, percent) = (input.int(1..=5_000_000_000), input.count(0..=99));
         let later = input.count(percent + 1..=100);
-        input.given(format_args!("Customer {customer} comes at {percent} %, and again at {later} %"));
+        input.given(text!("Customer {customer} comes at {percent} %, and again at {later} %"));
         let loses = part.gets_canary(customer, percent as i64) && !part.gets_canary(customer, later as i64);
         input.equal("whether the customer loses the canary", false, loses);
     });

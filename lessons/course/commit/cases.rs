@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::cases::Cases;
+use faultlab_core::text;
 
 /// The case; how many were committed before; the leader's term; the terms of its log's entries; the servers' numbers; the right answer.
 type Row = (&'static str, usize, Term, &'static [Term], [usize; 5], usize);
@@ -36,13 +37,13 @@ pub(super) fn cases(part: &dyn Commit, cases: &mut Cases<'_>) {
     let what = "the number of committed entries";
     for (case, committed, term, terms, agreed, right) in CONFIRMED {
         let log: Vec<Entry> = (1..).zip(*terms).map(|(command, term)| Entry { term: *term, command }).collect();
-        let given = format!(
+        let given = text!(
             "The leader of term {term} has the log {log:?}, the servers have {agreed:?} entries of it, and {committed} were committed"
         );
         cases.equal(case, given, what, *right, || part.on_confirmed(*committed, *term, &log, agreed));
     }
     for (case, committed, leader, agreed, right) in TOLD {
-        let given = format!(
+        let given = text!(
             "A follower knew {committed} committed entries. Its leader has committed {leader}, and {agreed} entries of the follower match"
         );
         cases.equal(case, given, what, *right, || part.on_told(*committed, *leader, *agreed));

@@ -20,7 +20,7 @@ pub(super) fn cases(part: &dyn Rollout, cases: &mut Cases<'_>) {
         let bad = Config { version: good.version + input.int(1..=1_000), timeout: input.int(1..=LONGEST) };
         let Config { version, timeout } = call!(input, part.roll_back(&good, &bad));
         input.equal("the timeout that is published", good.timeout, timeout);
-        let above = format!("above {}", bad.version);
+        let above = text!("above {}", bad.version);
         input.accept("the version that is published", &above, &version, version > bad.version);
     });
 }

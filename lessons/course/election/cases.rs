@@ -37,10 +37,10 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     for (term, vote) in [(0, None), (3, Some(n1)), (3, Some(n2))] {
         let promise = Promise { term, vote };
         let right = Promise { term: term + 1, vote: Some(n2) };
-        let given = format!("n2 hears from no leader, and its promise is ({promise:?})");
+        let given = text!("n2 hears from no leader, and its promise is ({promise:?})");
         let (what, yours) = ("its promise as a candidate", || part.on_silence(n2, promise));
         // Terms may be left out.
-        let (said, later) = (format!("({right:?})"), |yours: &Promise| yours.term > term);
+        let (said, later) = (text!("({right:?})"), |yours: &Promise| yours.term > term);
         cases.accept("a-later-term", &given, what, &said, yours, later);
         cases.accept("its-own-vote", &given, what, &said, yours, |yours| yours.vote == right.vote);
     }
@@ -49,9 +49,9 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
         let promise = Promise { term, vote };
         let kept = Promise { term: wanted, vote: Some(candidate) };
         let right = if yes { vec![Act::Keep(kept), Act::Answer(true)] } else { vec![Act::Answer(false)] };
-        let given = format!("The promise is ({promise:?}), and {} asks for a vote in term {wanted}", name(candidate));
+        let given = text!("The promise is ({promise:?}), and {} asks for a vote in term {wanted}", name(candidate));
         let yours = || part.on_vote_request(promise, candidate, wanted);
-        let (what, right) = ("what the server does", format!("{right:?}"));
+        let (what, right) = ("what the server does", text!("{right:?}"));
         let is = |accepts: fn(&Result, Promise, Promise) -> bool| {
             move |acts: &Vec<Act>| accepts(&Result::of(acts, promise), promise, kept)
         };
@@ -94,7 +94,7 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     for (votes, servers) in [(1, 5), (2, 5), (3, 5), (4, 5), (5, 5), (1, 3), (2, 3), (2, 4), (3, 4), (3, 7), (4, 7)] {
         let right = votes * 2 > servers;
         let case = if right { "enough-votes" } else { "too-few-votes" };
-        let given = format!("A candidate has {votes} of {servers} votes");
+        let given = text!("A candidate has {votes} of {servers} votes");
         cases.equal(case, given, "whether it wins", right, || part.wins(votes, servers));
     }
 
@@ -108,9 +108,9 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
     ];
     for (case, last, term) in table {
         let given = match last {
-            0 => "The bank has not paid yet, and the leader of term 1 wants to pay".to_owned(),
+            0 => text!("The bank has not paid yet, and the leader of term 1 wants to pay"),
             _ => {
-                format!("The bank last paid for the leader of term {last}, and the leader of term {term} wants to pay")
+                text!("The bank last paid for the leader of term {last}, and the leader of term {term} wants to pay")
             }
         };
         cases.equal(case, given, "whether the bank pays", term >= last, || part.pays(last, term));

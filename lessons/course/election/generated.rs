@@ -19,7 +19,7 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
         let (yours, right) = (call!(input, part.on_silence(me, promise)), reference::Answer.on_silence(me, promise));
         // Terms may be left out.
         let is_right = yours.term > promise.term && yours.vote == right.vote;
-        input.accept("the result", &format_args!("{right:?}"), &yours, is_right);
+        input.accept("the result", format!("{right:?}"), &yours, is_right);
     });
     cases.generated(1_500, &|input| {
         let (promise, candidate) = (promise(input), node(input));
@@ -30,7 +30,7 @@ pub(super) fn cases(part: &dyn Election, cases: &mut Cases<'_>) {
         let [did, should] = [&yours, &right].map(|acts| Result::of(acts, promise));
         let answers_rightly = if should.says_yes() { did.says_yes() } else { !did.answers.contains(&true) };
         let is_right = answers_rightly && did.end == should.end && (!did.says_yes() || did.at_answer == should.end);
-        input.accept("what the server does", &format_args!("{right:?}"), &yours, is_right);
+        input.accept("what the server does", format!("{right:?}"), &yours, is_right);
     });
     cases.generated(500, &|input| {
         let servers = input.int(1..=100);

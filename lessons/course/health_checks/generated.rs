@@ -6,12 +6,12 @@ use crate::generated::Input;
 pub(super) fn cases(part: &dyn Checker, cases: &mut Cases<'_>) {
     cases.generated(1_000, &|input| {
         let probes = probes(input, 24);
-        input.given(format_args!("The probes of a new server are {probes:?}, where + is a success and - a failure"));
+        input.given(text!("The probes of a new server are {probes:?}, where + is a success and - a failure"));
         input.equal("`healthy`", after(&reference::Answer, &probes).healthy, after(part, &probes).healthy);
     });
     cases.generated(1_500, &|input| {
         let probes = input.list(1..=8, |input| probes(input, 6));
-        input.given(format_args!("The probes of each server were {probes:?}, where + is a success and - a failure"));
+        input.given(text!("The probes of each server were {probes:?}, where + is a success and - a failure"));
         let usable = |part: &dyn Checker| {
             let servers: Vec<Health> = probes.iter().map(|probes| after(part, probes)).collect();
             let mut usable = part.usable(&servers);

@@ -13,7 +13,7 @@ pub(super) fn cases(part: &dyn Hedger, cases: &mut Cases<'_>) {
         input.given("The budget is full");
         input.repeat(1..=5, &mut |input| {
             let (calls, slow) = (input.int(0..=250), input.count(0..=25));
-            input.given(format_args!("{calls} calls are sent, and then {slow} want a hedge"));
+            input.given(text!("{calls} calls are sent, and then {slow} want a hedge"));
             let allowed = |part: &dyn Hedger, budget: &mut Budget| {
                 (0..calls).for_each(|_| part.on_call(budget));
                 (0..slow).filter(|_| part.may_hedge(budget)).count()

@@ -10,7 +10,7 @@ pub(super) fn cases(part: &dyn Balancer, cases: &mut Cases<'_>) {
         (0..300).map(|_| part.second(count, first, rng.below(1 << 31) as i64)).collect::<Vec<_>>()
     };
     for (count, first) in [(2, 0), (2, 1), (4, 0), (4, 2), (4, 3)] {
-        let given = format!("There are {count} servers, and the first is {first}. `second` is called 300 times");
+        let given = text!("There are {count} servers, and the first is {first}. `second` is called 300 times");
         let outside = || draws(count, first).iter().filter(|drawn| !(0..count).contains(drawn)).count();
         cases.equal("exists", &given, "the number of results that are no server", 0, outside);
         let each = || {
@@ -20,7 +20,7 @@ pub(super) fn cases(part: &dyn Balancer, cases: &mut Cases<'_>) {
         cases.equal("another", &given, "the number of times that it returns the first", 0, || each()[first as usize]);
         let share = 300 / (count - 1);
         let is_even = |each: &Vec<i64>| (0..count).all(|server| server == first || (each[server as usize] - share).abs() < 35);
-        cases.accept("even", &given, "how often it returns each server", format!("about {share} for each other one"), each, is_even);
+        cases.accept("even", &given, "how often it returns each server", text!("about {share} for each other one"), each, is_even);
     }
     let cheaper = |servers: [(i64, Millis, Millis); 2]| {
         let [a, b] = servers.map(|(in_flight, latency, idle)| part.cost(&Server { in_flight, latency, idle }));

@@ -7,7 +7,7 @@ pub(super) fn cases(part: &dyn Balancer, cases: &mut Cases<'_>) {
         let count = input.int(2..=1_000);
         let (first, random) = (input.around(count - 1, 0..=count - 1), input.int(0..=(1 << 31) - 1));
         let yours = call!(input, part.second(count, first, random));
-        input.accept("the result", &"another of the servers", &yours, yours != first && (0..count).contains(&yours));
+        input.accept("the result", "another of the servers", &yours, yours != first && (0..count).contains(&yours));
     });
     cases.generated(1_000, &|input| {
         let [a, b] = [(); 2].map(|()| Server {
@@ -15,7 +15,7 @@ pub(super) fn cases(part: &dyn Balancer, cases: &mut Cases<'_>) {
             latency: input.int(1..=100_000),
             idle: input.around(STALE, 0..=100_000),
         });
-        input.given(format_args!("A is {a:?}, and B is {b:?}"));
+        input.given(text!("A is {a:?}, and B is {b:?}"));
         let cheaper =
             |part: &dyn Balancer| ["A", "neither", "B"][(part.cost(&a).cmp(&part.cost(&b)) as i32 + 1) as usize];
         input.equal("the cheaper one", cheaper(&reference::Answer), cheaper(part));
@@ -25,6 +25,6 @@ pub(super) fn cases(part: &dyn Balancer, cases: &mut Cases<'_>) {
         let yours = call!(input, part.observe(average, latency, ok));
         let right = reference::Answer.observe(average, latency, ok);
         // Rounding up is right too. Rounding each part down lets the average sink below all latencies.
-        input.accept("the result", &right, &yours, (right..=right + 1).contains(&yours));
+        input.accept("the result", right.to_string(), &yours, (right..=right + 1).contains(&yours));
     });
 }

@@ -37,7 +37,7 @@ pub(super) fn cases(part: &dyn Delivery, cases: &mut Cases<'_>) {
     let open = Request { number: 3, coin: 301 };
     let given = "The client has sent request 3, and no receipt has come";
     let sends = "what it sends now";
-    cases.accept("asks-again", given, sends, format!("{:?}", Some(open)), || part.on_silence(open), Option::is_some);
+    cases.accept("asks-again", given, sends, text!("{:?}", Some(open)), || part.on_silence(open), Option::is_some);
     cases.equal("same-request", given, sends, Some(open), || part.on_silence(open));
 
     let does = "what the till does";

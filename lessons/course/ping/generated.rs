@@ -19,11 +19,11 @@ pub(super) fn cases(part: &dyn Delivery, cases: &mut Cases<'_>) {
                 taken.push(taken.last().unwrap_or(&0) + input.int(1..=300) as u64);
             }
             let number = taken[taken.len() - 1 - input.int(0..=taken.len() as i64 - 1) as usize];
-            input.given(format_args!("Request {number} of c{client} arrives"));
+            input.given(text!("Request {number} of c{client} arrives"));
             let (should, does) = (right.gets(client as u32, number), yours.gets(client as u32, number));
             // A client that has gone on reads no receipt for a late copy, so one more does no harm.
             let is_right = does == should || should == Decision::Ignore && does != Decision::Take;
-            input.accept("what the till does", &format_args!("{should:?}"), &does, is_right);
+            input.accept("what the till does", format!("{should:?}"), &does, is_right);
         });
     });
 }

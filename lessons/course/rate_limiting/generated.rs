@@ -6,7 +6,7 @@ pub(super) fn cases(part: &dyn Limiter, cases: &mut Cases<'_>) {
     cases.generated(500, &|input| {
         let mut now = input.time();
         let [mut right, mut yours] = [Bucket { tokens: BURST, refilled: now }; 2];
-        input.given(format_args!("The bucket is new at {now}"));
+        input.given(text!("The bucket is new at {now}"));
         input.repeat(1..=5, &mut |input| {
             let is_set_back = input.one_of(&[false, false, false, true]) && right.tokens < BURST;
             // The milliseconds of a month do not fit into 32 bits.
@@ -18,7 +18,7 @@ pub(super) fn cases(part: &dyn Limiter, cases: &mut Cases<'_>) {
                 now -= passed % INTERVAL;
             }
             let requests = input.count(1..=11);
-            input.given(format_args!("At {now} the number of requests is {requests}"));
+            input.given(text!("At {now} the number of requests is {requests}"));
             let admitted =
                 |part: &dyn Limiter, bucket: &mut Bucket| (0..requests).filter(|_| part.admit(bucket, now)).count();
             let due = admitted(&reference::Answer, &mut right);

@@ -25,7 +25,7 @@ fn leases(part: &dyn Discovery, cases: &mut Cases<'_>) {
         let leases: Vec<Lease> = (1..).zip(silences).map(lease).collect();
         let right: OrderedSet<Instance> = right.iter().copied().map(named).collect();
         let yours = || part.expire(&leases, LENGTH, now).into_iter().collect::<OrderedSet<Instance>>();
-        cases.equal(case, format!("Leases last 2 s. {given}"), "what `expire` removes", right, yours);
+        cases.equal(case, text!("Leases last 2 s. {given}"), "what `expire` removes", right, yours);
     };
     let one = "Seven machines renewed theirs less than half a second ago, m6 has been silent for 2.1 s";
     expire("dead-leaves", one, &[100, 200, 300, 50, 150, 2100, 250, 400], &[6]);
@@ -59,9 +59,9 @@ fn changes(part: &dyn Discovery, cases: &mut Cases<'_>) {
         ("old-change", 6, 4, &[Step::Ignore, Step::AskForAll]),
     ];
     for (case, known, number, right) in table {
-        let given = format!("A shop's list has all changes up to {known}, and it is told of change {number}");
+        let given = text!("A shop's list has all changes up to {known}, and it is told of change {number}");
         let yours = || part.on_change(known, number);
-        cases.accept(case, given, "its next step", format!("{:?}", right[0]), yours, |step| right.contains(step));
+        cases.accept(case, given, "its next step", text!("{:?}", right[0]), yours, |step| right.contains(step));
     }
 }
 
@@ -90,7 +90,7 @@ fn choices(part: &dyn Discovery, cases: &mut Cases<'_>) {
     cases.equal("silent-but-there", told(&list), picked, Some(list[1].instance), || part.pick(&list));
 
     let mut list = known(&[(1, 1, Payments, false), (2, 4, Payments, false), (3, 2, Payments, false)]);
-    let given = format!("{}. Each time the list begins with the next one", told(&list));
+    let given = text!("{}. Each time the list begins with the next one", told(&list));
     let yours = || {
         let calls = (0..3).filter_map(|_| {
             list.rotate_left(1);
@@ -103,8 +103,8 @@ fn choices(part: &dyn Discovery, cases: &mut Cases<'_>) {
 }
 
 /// A list as the beginning of a case.
-pub(super) fn told(list: &[Known]) -> String {
+pub(super) fn told(list: &[Known]) -> Text {
     let silent = |known: &Known| if known.silent { " (silent)" } else { "" };
     let names: Vec<String> = list.iter().map(|known| format!("{:?}{}", known.instance, silent(known))).collect();
-    format!("A shop wants to pay, and its list is [{}]", names.join(", "))
+    text!("A shop wants to pay, and its list is [{}]", names.join(", "))
 }

@@ -12,7 +12,7 @@ pub(super) fn cases(part: &dyn Discovery, cases: &mut Cases<'_>) {
         let (yours, right) = (call!(input, part.on_change(known, number)), reference::Answer.on_change(known, number));
         // A change that is made twice does no harm, and neither does a question about an old one.
         let is_harmless = number == known && yours == Step::Apply || number < known && yours == Step::AskForAll;
-        input.accept("its next step", &format_args!("{right:?}"), &yours, yours == right || is_harmless);
+        input.accept("its next step", format!("{right:?}"), &yours, yours == right || is_harmless);
     });
     cases.generated(1_000, &|input| picks(part, input));
 }
@@ -30,7 +30,7 @@ fn expires(part: &dyn Discovery, input: &mut Input) {
         true => silence(input),
         false => input.int(0..=length / 4 - 1),
     });
-    input.given(format_args!("Leases last {length} ms, and m1, m2 and so on have been silent for {silences:?} ms"));
+    input.given(text!("Leases last {length} ms, and m1, m2 and so on have been silent for {silences:?} ms"));
     let lease = |(machine, silence): (u32, &Millis)| Lease {
         instance: Instance { address: NodeId(machine), tenant: 1, service: Service::Payments },
         renewed: LocalTime::from_nanos(now.as_nanos() - span(*silence).as_nanos()),
@@ -57,5 +57,5 @@ fn picks(part: &dyn Discovery, input: &mut Input) {
         list.swap(0, place);
     }
     let is_right = reference::Answer.pick(&list) == yours;
-    input.accept("the instance that it calls", &format_args!("{right:?}"), &yours, is_right);
+    input.accept("the instance that it calls", format!("{right:?}"), &yours, is_right);
 }

@@ -89,11 +89,11 @@ pub(super) const DOES: &str = "what the shop does for the order";
 pub(super) fn cases(part: &dyn Shopkeeper, cases: &mut Cases<'_>) {
     for (_, given, services) in ORDERS {
         let right = follow(&reference::Answer, *services).did;
-        cases.accept("turns-once", given, DOES, right, || follow(part, *services), |way| !way.turned_twice);
+        cases.accept("turns-once", *given, DOES, right, || follow(part, *services), |way| !way.turned_twice);
     }
     for (case, given, services) in ORDERS {
         let right = follow(&reference::Answer, *services).did;
-        cases.accept(case, given, DOES, right, || follow(part, *services), |way| way.right);
+        cases.accept(case, *given, DOES, right, || follow(part, *services), |way| way.right);
     }
 
     let given = "A new order arrives";
@@ -102,15 +102,15 @@ pub(super) fn cases(part: &dyn Shopkeeper, cases: &mut Cases<'_>) {
         Some((first, rest)) => *first == Shop::AcceptWithEvent && rest.iter().all(|what| *what == Shop::Publish),
         None => false,
     };
-    let right = format!("{:?}", [Shop::AcceptWithEvent]);
+    let right = text!("{:?}", [Shop::AcceptWithEvent]);
     cases.accept("order-and-event", given, "what the shop does", right, || part.on_order(), accepts);
 
     let given = "An event is in the outbox, and the club has not confirmed it";
-    let right = format!("{:?}", [Relay::Publish]);
+    let right = text!("{:?}", [Relay::Publish]);
     let publishes = |what: &Vec<Relay>| what.contains(&Relay::Publish) && !what.contains(&Relay::Remove);
     cases.accept("publishes", given, "what the relay does", right, || part.relay(false), publishes);
     let given = "The club has confirmed an event";
-    let right = format!("{:?}", [Relay::Remove]);
+    let right = text!("{:?}", [Relay::Remove]);
     cases.accept(
         "removes",
         given,

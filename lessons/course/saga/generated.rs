@@ -12,10 +12,10 @@ pub(super) fn cases(part: &dyn Shopkeeper, cases: &mut Cases<'_>) {
                 (Partner::IsSilent, "agrees, and its answer is lost"),
                 (Partner::RefusesSilently, "refuses, and its answer is lost"),
             ]);
-            input.given(format_args!("The service for {step:?} {does}"));
+            input.given(text!("The service for {step:?} {does}"));
             service
         });
         let (right, yours) = (follow(&reference::Answer, services), follow(part, services));
-        input.accept(DOES, &format_args!("{right:?}"), &yours, yours.right && !yours.turned_twice);
+        input.accept(DOES, format!("{right:?}"), &yours, yours.right && !yours.turned_twice);
     });
 }

@@ -34,7 +34,7 @@ pub static LESSON: Lesson = Lesson::new("sharding", &Simulated::<world::Caches>:
 #[rustfmt::skip]
 fn cases(part: &dyn Ring, cases: &mut Cases<'_>) {
     let ring = [(10, 2), (30, 0), (50, 0), (70, 1), (90, 0)].map(|(position, server)| Point { position, server });
-    let given = |hash| format!("Server 2 is at 10, server 0 at 30, 50 and 90, and server 1 at 70. The hash is {hash}");
+    let given = |hash: i64| text!("Server 2 is at 10, server 0 at 30, 50 and 90, and server 1 at 70. The hash is {hash}");
     for (case, hash, right) in [("next", 60, 1), ("next", 5, 2), ("next", 14, 0), ("exactly", 70, 1), ("exactly", 10, 2), ("wraps", 95, 2)] {
         cases.equal(case, given(hash), "the owner", right, || part.owner(&ring, hash));
     }
@@ -49,6 +49,6 @@ fn cases(part: &dyn Ring, cases: &mut Cases<'_>) {
         ("too-few", 60, 4, vec![1, 0, 2]),
     ];
     for (case, hash, copies, right) in rows {
-        cases.equal(case, given(hash), &format!("the servers for {copies} copies"), right, || part.replicas(&ring, hash, copies));
+        cases.equal(case, given(hash), text!("the servers for {copies} copies"), right, || part.replicas(&ring, hash, copies));
     }
 }

@@ -61,7 +61,7 @@ const ROWS: &[(&[Phase], Row)] = &[
 pub(super) fn cases(part: &dyn Reservation, cases: &mut Cases<'_>) {
     for (case, free, calls, (left, reserved, sold), answer) in CALLS {
         let right = (Places { free: *left, reserved: *reserved, sold: *sold }, *answer);
-        let given = format!("{free} places are free, an order wants 3, and the calls are {calls:?}");
+        let given = text!("{free} places are free, an order wants 3, and the calls are {calls:?}");
         let yours = || {
             let mut house = House { part, places: Places { free: *free, reserved: 0, sold: 0 }, row: None };
             let answers: Vec<bool> = calls.iter().map(|phase| house.gets(*phase, 3)).collect();
@@ -80,7 +80,7 @@ pub(super) fn cases(part: &dyn Reservation, cases: &mut Cases<'_>) {
     cases.equal("repeated-try", given, "the places", Places { free: 7, reserved: 0, sold: 3 }, copy);
 
     for (calls, right) in ROWS {
-        let given = format!("10 places are free, an order wants 3, and the calls are {calls:?}");
+        let given = text!("10 places are free, an order wants 3, and the calls are {calls:?}");
         let yours = || {
             let mut house = House { part, places: Places { free: 10, reserved: 0, sold: 0 }, row: None };
             for phase in *calls {
@@ -131,7 +131,7 @@ fn properties(part: &dyn Reservation, cases: &mut Cases<'_>) {
         let places = Places { free: *free, reserved: *reserved, sold: *sold };
         let orders: Vec<Order> = calls.iter().map(|calls| Order { wanted: 3, calls: calls.to_vec() }).collect();
         let sight = Sight { capacity: 10, places, orders: &orders };
-        let given = format!("A house of 10 has {places:?}, its orders want 3 each, and their calls are {calls:?}");
+        let given = text!("A house of 10 has {places:?}, its orders want 3 each, and their calls are {calls:?}");
         let is_right = *case == "false-alarm";
         let right = if is_right { "Ok(())" } else { "an error" };
         let accepts = |judged: &Result<(), String>| judged.is_ok() == is_right;

@@ -19,11 +19,11 @@ fn books(part: &dyn Reservation, input: &mut Input) {
     // An agency decides once, and confirms only what is reserved.
     let decision = if input.bool() && free >= wanted { Confirm } else { Cancel };
     let [mut right, mut yours] = [&reference::Answer, part].map(|part| House { part, places, row: None });
-    input.given(format_args!("A house has {places:?}, and an order wants {wanted}"));
+    input.given(text!("A house has {places:?}, and an order wants {wanted}"));
     input.repeat(1..=5, &mut |input| {
         let phase = input.one_of(&[Try, decision]);
         let phase = if phase == Confirm && right.row.is_none() { Try } else { phase };
-        input.given(format_args!("The house gets {phase:?}"));
+        input.given(text!("The house gets {phase:?}"));
         let (answer, answered) = (right.gets(phase, wanted), yours.gets(phase, wanted));
         input.equal("the places", right.places, yours.places);
         // No agency reads the answer to a late copy of the try of a confirmed order.
@@ -52,10 +52,10 @@ fn judges(part: &dyn Reservation, input: &mut Input) {
             *number += input.one_of(&[0, error, -error]);
         }
     }
-    input.given(format_args!("A house of {capacity} has {places:?}, and its orders are {orders:?}"));
+    input.given(text!("A house of {capacity} has {places:?}, and its orders are {orders:?}"));
     // An assertion that fails is a way of saying no.
     let judged = panic::catch_unwind(AssertUnwindSafe(|| part.property(&Sight { capacity, places, orders: &orders })));
     let yours = judged.unwrap_or_else(|panic| Err(said(&*panic)));
     let due = if places == right { "Ok(())" } else { "an error" };
-    input.accept("what `property` returns", &due, &yours, yours.is_ok() == (places == right));
+    input.accept("what `property` returns", due, &yours, yours.is_ok() == (places == right));
 }

@@ -16,10 +16,10 @@ pub(super) fn cases(part: &dyn Commitment, cases: &mut Cases<'_>) {
     let does = "what the desk does";
     let mut votes = |case, votes: [Option<Vote>; 2], waited: bool, right: &[Desk], patient: bool| {
         let time = if waited { "it has waited long enough" } else { "it has not waited long" };
-        let given = format!("The desk has the votes {votes:?}, and {time}");
+        let given = text!("The desk has the votes {votes:?}, and {time}");
         // A desk may wait for the second vote after a no.
         let accepts = |what: &Vec<Desk>| what == right || patient && what.is_empty();
-        cases.accept(case, given, does, format!("{right:?}"), || part.on_votes(votes, waited), accepts);
+        cases.accept(case, given, does, text!("{right:?}"), || part.on_votes(votes, waited), accepts);
     };
     votes("writes-first", [Some(Yes); 2], false, &[Desk::Write(Commit), Desk::Tell(Commit)], false);
     votes("waits-for-votes", [None; 2], false, &[], false);

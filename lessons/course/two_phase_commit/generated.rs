@@ -10,7 +10,7 @@ pub(super) fn cases(part: &dyn Commitment, cases: &mut Cases<'_>) {
         let abort = [Desk::Tell(Decision::Abort)];
         // A desk may wait for the second vote after a no, and may abort what has taken too long.
         let is_allowed = if waited { yours == abort } else { right == abort && yours.is_empty() };
-        input.accept("what the desk does", &format_args!("{right:?}"), &yours, yours == right || is_allowed);
+        input.accept("what the desk does", format!("{right:?}"), &yours, yours == right || is_allowed);
     });
     cases.generated(50, &|input| {
         let written = input.one_of(&[None, Some(Decision::Commit), Some(Decision::Abort)]);

@@ -2,7 +2,6 @@
 
 use super::{Chosen, Exit, Lab, Result, text};
 use crate::bridge::Defect;
-use crate::cases;
 use crate::checks::Failure;
 use crate::generated::GENERATED;
 use crate::job::Trial;
@@ -101,7 +100,7 @@ impl Lab<'_> {
         };
         if failure.is_case() {
             let story = chosen.values_in(chosen.language().unwrap_or(Language::Rust), &broke.story);
-            let story = cases::translated(&story, &self.dictionary);
+            let story = self.dictionary.say(&story);
             return self.say(text::wrap(&chosen.respell(&story)));
         }
         self.say(broke.story.trim_end());

@@ -80,12 +80,12 @@ fn used(interface: &Interface) -> Vec<Shape> {
 }
 
 pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
-    let comment = |sign: &str, text: &str| GO.comment(sign, text, interface);
+    let comment = |sign: &str, text: &Text| GO.comment(sign, text, interface);
     let used = used(interface);
     let optional: Vec<Shape> =
         used.iter().filter_map(|it| if let Shape::Optional(inner) = it { Some(**inner) } else { None }).collect();
     // The constraint lets editors treat each exercise as a program of its own.
-    let mut head = format!("//go:build ignore\n\n{}package main\n\n", comment("//", intro));
+    let mut head = format!("//go:build ignore\n\n{}package main\n\n", comment("//", &intro.into()));
     if optional.contains(&Shape::Text) {
         let doc = interface.dictionary.tr("Make errors with fmt.Errorf.");
         let _ = writeln!(head, "import \"fmt\"\n\n// {doc}\nvar _ = fmt.Errorf\n");
@@ -102,7 +102,7 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     let fields = |fields: &[Field]| -> String {
         let line = |it: &Field| {
             // gofmt would align the types of fields that no comment separates.
-            let doc = if it.doc.is_empty() { "The value that goes with its kind.".to_owned() } else { described(it) };
+            let doc = if it.doc.is_empty() { text!("The value that goes with its kind.") } else { described(it) };
             format!("{}\t{} {}\n", comment("\t//", &doc), GO.field(&it.key()), kind(it.shape))
         };
         fields.iter().map(line).collect()
@@ -112,7 +112,7 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
             let _ = writeln!(
                 types,
                 "{}type {} struct {{\n{}}}\n",
-                comment("//", record.doc),
+                comment("//", &record.doc.into()),
                 record.name,
                 fields(record.fields)
             );

@@ -75,14 +75,14 @@ fn is_changed(shape: Shape, interface: &Exercise) -> bool {
 }
 
 fn declaration(shape: Shape, interface: &Exercise) -> String {
-    let comment = |depth: usize, text: &str| JAVA.comment(&format!("{}//", "    ".repeat(depth)), text, interface);
+    let comment = |depth: usize, text: &Text| JAVA.comment(&format!("{}//", "    ".repeat(depth)), text, interface);
     let member = |field: &Field| (comment(2, &described(field)), kind(field.shape), JAVA.field(&field.key()));
     match shape {
         Shape::Struct(record) if is_changed(shape, interface) => {
             let fields: Vec<_> = record.fields.iter().map(member).collect();
             format!(
                 "{}    static final class {} {{\n{}    }}\n\n",
-                comment(1, record.doc),
+                comment(1, &record.doc.into()),
                 record.name,
                 class(record.name, &fields)
             )
@@ -93,7 +93,7 @@ fn declaration(shape: Shape, interface: &Exercise) -> String {
                 .iter()
                 .map(|field| format!("{}        {}", comment(2, &described(field)), declared(field)));
             let fields = fields.collect::<Vec<_>>().join(",\n");
-            format!("{}    record {}(\n{fields}) {{}}\n\n", comment(1, record.doc), record.name)
+            format!("{}    record {}(\n{fields}) {{}}\n\n", comment(1, &record.doc.into()), record.name)
         }
         Shape::Enum(choice) => {
             let name = choice.name;
@@ -129,8 +129,8 @@ fn declaration(shape: Shape, interface: &Exercise) -> String {
 }
 
 pub(super) fn stub(interface: &Exercise, intro: &str, class: &str) -> Stub {
-    let comment = |text: &str| JAVA.comment("    //", text, interface);
-    let head = format!("{}\nimport java.util.*;\n\nclass {class} {{\n", JAVA.comment("//", intro, interface));
+    let comment = |text: &Text| JAVA.comment("    //", text, interface);
+    let head = format!("{}\nimport java.util.*;\n\nclass {class} {{\n", JAVA.comment("//", &intro.into(), interface));
     let mut types = String::new();
     for definition in interface.definitions {
         let Field { name, shape, .. } = definition.field;

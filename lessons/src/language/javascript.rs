@@ -38,22 +38,18 @@ fn literal(value: &Value, shape: Shape) -> String {
 }
 
 fn declaration(shape: Shape, interface: &Exercise) -> String {
-    let comment = |text: &str| JS.comment(" *", text, interface);
-    let tr = |text: &str| interface.dictionary.recognised(text);
-    let property = |field: &Field, name: String| {
-        comment(&format!("@property {{{}}} {name} {}", kind(field.shape), tr(&described(field))))
-    };
+    let comment = |text: &Text| JS.comment(" *", text, interface);
+    let after = |lead: String, text: Text| comment(&Text::join([lead.into(), text], " "));
+    let property =
+        |field: &Field, name: String| after(format!("@property {{{}}} {name}", kind(field.shape)), described(field));
     match shape {
         Shape::Struct(record) => {
             let fields: String = record.fields.iter().map(|field| property(field, JS.field(field.name))).collect();
-            format!("/**\n{} * @typedef {{object}} {}\n{fields} */\n\n", comment(record.doc), record.name)
+            format!("/**\n{} * @typedef {{object}} {}\n{fields} */\n\n", comment(&record.doc.into()), record.name)
         }
         Shape::Enum(choice) => {
-            let variants: String = choice
-                .variants
-                .iter()
-                .map(|it| comment(&format!("- \"{}\": {}", it.name, tr(&variant_doc(it)))))
-                .collect();
+            let variants: String =
+                choice.variants.iter().map(|it| after(format!("- \"{}\":", it.name), variant_doc(it))).collect();
             let names =
                 choice.variants.iter().map(|variant| format!("\"{}\"", variant.name)).collect::<Vec<_>>().join(" | ");
             let (doc, name) = (comment(&enum_doc(choice)), choice.name);
@@ -69,7 +65,7 @@ fn declaration(shape: Shape, interface: &Exercise) -> String {
 }
 
 pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
-    let comment = |sign: &str, text: &str| JS.comment(sign, text, interface);
+    let comment = |sign: &str, text: &Text| JS.comment(sign, text, interface);
     let mut types = String::new();
     for definition in interface.definitions {
         let Field { name, shape, .. } = definition.field;
@@ -92,5 +88,5 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
         let arguments = joined(function.arguments.iter().map(|argument| JS.argument(argument.name)));
         let _ = writeln!(functions, " */\nfunction {}({arguments}) {{\n{body}}}\n", JS.function(function.name));
     }
-    Stub { head: comment("//", intro) + "\n", types, functions, tail: String::new() }
+    Stub { head: comment("//", &intro.into()) + "\n", types, functions, tail: String::new() }
 }

@@ -12,6 +12,8 @@ pub(crate) use go::MODULE as GO_MODULE;
 
 use crate::Lesson;
 use crate::bridge::{Field, Interface, Shape};
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 use faultlab_render::text::{Dictionary, broken};
 use serde_json::{Map, Value};
 use std::ops::Deref;
@@ -106,7 +108,7 @@ impl Language {
         self.translated_stub(lesson, &Dictionary::default())
     }
 
-    pub(crate) fn translated_stub(self, lesson: &Lesson, dictionary: &Dictionary) -> Option<Stub> {
+    pub fn translated_stub(self, lesson: &Lesson, dictionary: &Dictionary) -> Option<Stub> {
         let interface = &Exercise { interface: lesson.part?.interface(), dictionary };
         let intro = dictionary.fill(
             "Your answer to the lesson {1}. Fill in the functions at the end, and run `faultlab lab check`. They must be pure: \
@@ -181,8 +183,8 @@ impl Language {
     }
 
     /// A comment with this sign before each line.
-    fn comment(self, sign: &str, text: &str, exercise: &Exercise) -> String {
-        let text = self.respell(&exercise.dictionary.recognised(text), &[exercise.interface]);
+    fn comment(self, sign: &str, text: &Text, exercise: &Exercise) -> String {
+        let text = self.respell(&exercise.dictionary.say(text), &[exercise.interface]);
         let text = broken(&text.split_whitespace().collect::<Vec<_>>().join(" "), "", 109 - sign.len());
         text.lines().flat_map(|line| [sign, " ", line, "\n"]).collect()
     }
@@ -250,42 +252,46 @@ fn joined(parts: impl IntoIterator<Item = String>) -> String {
 }
 
 /// The comment of a constant or a field, with the unit that its type has only in Rust.
-fn described(field: &Field) -> String {
-    let unit = if field.shape == Shape::Millis { " In milliseconds." } else { "" };
-    format!("{}{unit}", field.doc.trim_end())
+fn described(field: &Field) -> Text {
+    sentences(field.doc, (field.shape == Shape::Millis).then(|| text!("In milliseconds.")))
+}
+
+/// A comment in Rust, and what the lab adds to it.
+fn sentences(doc: &str, added: impl IntoIterator<Item = Text>) -> Text {
+    Text::join([doc.trim_end().into()].into_iter().chain(added), " ")
 }
 
 /// The comment of a function, with what its signature says only in Rust.
-fn explained(language: Language, function: &crate::bridge::Function) -> String {
-    let mut text = function.doc.trim_end().to_owned();
-    for argument in function.arguments {
-        let name = argument.name;
-        text += &match argument.shape {
-            Shape::Millis => format!(" `{name}` is in milliseconds."),
-            Shape::Changed(_) if language == Language::Go => String::new(),
-            Shape::Changed(inner) if language.needs_box(*inner) => format!(" Read and change `{name}.value`."),
-            Shape::Changed(_) => format!(" Change `{name}` in place: assigning to it has no effect."),
-            _ => String::new(),
-        };
-    }
-    text
+fn explained(language: Language, function: &crate::bridge::Function) -> Text {
+    let added = function.arguments.iter().filter_map(|Field { name, shape, .. }| match *shape {
+        Shape::Millis => Some(text!("`{name}` is in milliseconds.")),
+        Shape::Changed(_) if language == Language::Go => None,
+        Shape::Changed(inner) if language.needs_box(*inner) => {
+            Some(text!("Read and change `{}`.", format!("{name}.value")))
+        }
+        Shape::Changed(_) => Some(text!("Change `{name}` in place: assigning to it has no effect.")),
+        _ => None,
+    });
+    sentences(function.doc, added)
 }
 
 /// The comment of an enum, with what Rust's types would say by themselves.
-fn enum_doc(choice: &crate::bridge::Enum) -> String {
-    let kept = if choice.is_plain() { "" } else { " Only the fields of its kind count: the lab resets the others." };
-    format!("{}{kept}", choice.doc.trim_end())
+fn enum_doc(choice: &crate::bridge::Enum) -> Text {
+    sentences(
+        choice.doc,
+        (!choice.is_plain()).then(|| text!("Only the fields of its kind count: the lab resets the others.")),
+    )
 }
 
 /// What is said of all functions, if anything, as a paragraph of comments.
 fn preface(language: Language, sign: &str, exercise: &Exercise) -> String {
-    let text = language.comment(sign, exercise.doc.trim_start().trim_start_matches("The missing part."), exercise);
+    let text =
+        language.comment(sign, &exercise.doc.trim_start().trim_start_matches("The missing part.").into(), exercise);
     if text.is_empty() { text } else { text + "\n" }
 }
 
 /// The comment of a variant, with the fields that belong to it.
-fn variant_doc(variant: &crate::bridge::Struct) -> String {
+fn variant_doc(variant: &crate::bridge::Struct) -> Text {
     let fields = joined(variant.fields.iter().map(|field| format!("`{}`", field.key())));
-    let with = if fields.is_empty() { fields } else { format!(" With {fields}.") };
-    format!("{}{with}", variant.doc.trim_end())
+    sentences(variant.doc, (!fields.is_empty()).then(|| text!("With {fields}.")))
 }

@@ -38,14 +38,18 @@ fn literal(value: &Value, shape: Shape) -> String {
 }
 
 fn declaration(shape: Shape, interface: &Exercise) -> String {
-    let comment = |sign: &str, text: &str| PYTHON.comment(sign, text, interface);
+    let comment = |sign: &str, text: &Text| PYTHON.comment(sign, text, interface);
     let field = |field: &Field, kind: String| {
         format!("{}    {}: {kind}\n", comment("    #", &described(field)), PYTHON.field(&field.key()))
     };
     match shape {
         Shape::Struct(record) => {
             let fields: String = record.fields.iter().map(|it| field(it, kind(it.shape))).collect();
-            format!("\n{}@dataclass(unsafe_hash=True)\nclass {}:\n{fields}\n\n", comment("#", record.doc), record.name)
+            format!(
+                "\n{}@dataclass(unsafe_hash=True)\nclass {}:\n{fields}\n\n",
+                comment("#", &record.doc.into()),
+                record.name
+            )
         }
         Shape::Enum(choice) => {
             let variants = |indent: &str| -> String {
@@ -74,7 +78,7 @@ fn declaration(shape: Shape, interface: &Exercise) -> String {
 }
 
 pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
-    let comment = |text: &str| PYTHON.comment("#", text, interface);
+    let comment = |text: &Text| PYTHON.comment("#", text, interface);
     let mut types = String::new();
     let constant = |definition: &crate::bridge::Definition| {
         let Field { name, shape, .. } = definition.field;
@@ -89,7 +93,7 @@ pub(super) fn stub(interface: &Exercise, intro: &str) -> Stub {
     if PYTHON.has_box(interface) {
         types += "T = TypeVar(\"T\")\n\n\n# A value that a function may replace.\n@dataclass\nclass Ref(Generic[T]):\n    value: T\n\n\n";
     }
-    let mut head = format!("{}from __future__ import annotations\n\n", comment(intro));
+    let mut head = format!("{}from __future__ import annotations\n\n", comment(&intro.into()));
     if types.contains("@dataclass") {
         head += "from dataclasses import dataclass\n";
     }

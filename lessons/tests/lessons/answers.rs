@@ -85,7 +85,7 @@ fn answers_of_readers_are_judged_rightly() {
             let failure = answers.first_failure(number, lesson);
             let broke = failure.as_ref().map(|(_, broke)| broke.what.clone());
             if broke != answer.breaks {
-                let story = failure.map_or_else(String::new, |(_, broke)| broke.story);
+                let story = failure.map_or_else(String::new, |(_, broke)| broke.story.into());
                 missed.push(format!("{}: {}\n  but {broke:?}: {story}", lesson.name(), answer.about));
             } else if let Some((check, broke)) = failure
                 && lesson.advice(&check, &broke).is_none()

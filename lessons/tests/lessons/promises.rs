@@ -15,7 +15,7 @@ fn first_failure<'a>(folder: &'a Folder, version: &str, cases: bool) -> Option<(
     folder.syllabus.check.iter().filter(|check| check.cases.is_empty() != cases).find_map(|check| {
         let finding = folder.trial(check, version, 0..check.seeds).and_then(|trial| trial.run(folder.lesson));
         let finding = finding.unwrap_or_else(|error| panic!("{} {}: {error}", folder.name(), check.name));
-        let unknown = || Broke { seed: 0, what: "a limit".into(), story: String::new(), again: None };
+        let unknown = || Broke { seed: 0, what: "a limit".into(), story: "".into(), again: None };
         (finding.verdict != Verdict::Pass).then(|| (check, finding.broke.unwrap_or_else(unknown)))
     })
 }
@@ -88,7 +88,7 @@ fn every_case_has_a_check_and_advice() {
         for check in &folder.syllabus.check {
             for case in &check.cases {
                 assert!(unchecked.remove(case.as_str()), "{name}: no case `{case}`, or two checks have it");
-                let broke = Broke { seed: 0, what: case.clone(), story: String::new(), again: None };
+                let broke = Broke { seed: 0, what: case.clone(), story: "".into(), again: None };
                 assert!(folder.advice(check, &broke).is_some(), "{name}: no mistake has advice for the case {case}");
             }
         }

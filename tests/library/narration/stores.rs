@@ -323,7 +323,7 @@ fn balances_of_a1(scenario: &str) -> Vec<String> {
     let report = super::traced("case", scenario);
     let mut rows = report.drawing().unwrap().narration.tables.iter().flat_map(|table| &table.rows);
     let account = rows.find(|row| row.name == "account a1").unwrap();
-    account.states.iter().filter_map(|(_, cells)| Some(cells.first()?.text.clone())).collect()
+    account.states.iter().filter_map(|(_, cells)| Some(cells.first()?.text.to_string())).collect()
 }
 
 #[test]

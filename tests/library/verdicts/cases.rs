@@ -51,7 +51,7 @@ fn each_case_gets_its_verdict() {
             let blamed = if is == "violated" { file.blamed_settings(&case.property) } else { Vec::new() };
             let is_right = is == case.is
                 && blamed.iter().map(|weak| &weak.setting).eq(&case.blamed)
-                && blamed.iter().all(|weak| case.replay.is_none() || weak.replay == case.replay);
+                && blamed.iter().all(|weak| case.replay.is_none() || weak.replay.as_deref() == case.replay.as_deref());
             if !is_right {
                 wrong.push(format!("{pattern}: {} It is {is}, with {blamed:?}", case.about));
             }

@@ -20,7 +20,7 @@ fn load(pattern: &str, duration: &str, more: &str) -> Box<dyn AnyScenario> {
 #[track_caller]
 fn blamed(scenario: &dyn AnyScenario, property: &str) -> Vec<String> {
     assert!(scenario.run(&RunOptions::default()).violations().any(|(name, _)| name == property));
-    scenario.blamed_settings(property).into_iter().map(|weak| weak.setting).collect()
+    scenario.blamed_settings(property).into_iter().map(|weak| weak.setting.into()).collect()
 }
 
 #[test]

@@ -1,6 +1,8 @@
 // The catalogues that scripts translate with: what each contains, which a page loads, and how it is written.
 // `crates/render/src/explorer/page/text/gettext.js` is the other side.
 import { parse } from 'smol-toml';
+import { keyOf } from '../../../../crates/render/src/explorer/page/text/gettext.js';
+import { NUMBERS, withNumbersApart } from '../../../web/shell/language.js';
 import { ask, read } from '../../faultlab.js';
 import { sentence } from '../../text.js';
 import { inContext } from '../dictionary.js';
@@ -8,7 +10,7 @@ import { hasWords, literal, normalised } from '../message.js';
 import { sliderLabels, stillLabels } from './figures.js';
 import { PARTS, textsOfScripts } from './interface.js';
 import { comments, labTexts } from './lab.js';
-import { sourcesOf, stringsIn } from './rust.js';
+import { rustFiles, sourcesOf, stringsIn, templatesIn } from './rust.js';
 import { budgetUnits, challenges, claims, claimsIn, cures, descriptions, narrations, pictureLabels, roles, titles, violations } from './simulator.js';
 
 /**
@@ -19,33 +21,30 @@ import { budgetUnits, challenges, claims, claimsIn, cures, descriptions, narrati
  * @property {Text[]} texts
  * @property {string} [file] The gettext file that they belong in. Without one, a page or another section has them.
  * @property {string} [context] Their `msgctxt`. A word on a button may need another translation than in a table.
- * @property {Topic} [topic] They are forms of sentences, and no whole texts.
+ * @property {Topic} [topic] They are texts of the simulator, or their templates.
  * @property {boolean} [areClaims] Pages show them as sentences, with a full stop.
- * @property {RegExp} [varies] What differs in the browser, and so becomes a placeholder.
  */
 
-/** @type {Record<Topic, string[]>} */
-const FORMS = Object(parse(read('book/generator/translation/scripts/forms.toml')));
-/** The lab spells code as the reader's language does. */
-const CODE = /(?<=`)[^`]+(?=`(?:[^`]*`[^`]*`)*[^`]*$)/g;
-const NUMBERS = /(?<![{\w])\d+(?:\.\d+)?/g;
+/** @type {Record<Topic, { code?: string[], others: string[] }>} */
+const TOPICS = Object(parse(read('book/generator/translation/scripts/topics.toml')));
 
 /** @param {Topic} topic @returns {Section} */
-const forms = (topic) => ({ texts: FORMS[topic].map((text) => ({ text })), file: 'interface/sentences', context: topic, topic });
+function forms(topic) {
+  const { code = [], others } = TOPICS[topic];
+  const files = code.flatMap((path) => (path.endsWith('.rs') ? [path] : rustFiles(path)));
+  return { texts: [...templatesIn(files), ...others.map((text) => ({ text }))], file: 'interface/sentences', context: topic, topic };
+}
 
 /** @param {keyof PARTS} name @returns {Section} */
 const part = (name) => ({ texts: textsOfScripts(PARTS[name]), file: `interface/${name}`, context: 'script' });
-
-/** A form with more letters says more, and is tried first. @param {Text[]} texts */
-const longestFirst = (texts) => texts.toSorted((one, other) => other.text.length - one.text.length);
 
 /** @param {{ name: string, group: string }[]} patterns @returns {[string, Section[]][]} */
 function ofPatterns(patterns) {
   /** @param {string} file @param {string[]} folders @returns {Section[]} */
   const ofMonitors = (file, folders) => [
     { texts: folders.flatMap(claimsIn), file: 'simulator/claims', areClaims: true },
-    { texts: longestFirst(folders.flatMap(violations)), file: `simulator/violations/${file}`, topic: 'violations' },
-    { texts: longestFirst(folders.flatMap(cures)), file: `simulator/cures/${file}`, context: 'cures', topic: 'cures' },
+    { texts: folders.flatMap(violations), file: `simulator/violations/${file}`, topic: 'violations' },
+    { texts: folders.flatMap(cures), file: `simulator/cures/${file}`, context: 'cures', topic: 'cures' },
   ];
   const common = ofMonitors('common', ['crates/check/src', 'crates/scenario/src/kit', 'crates/history/src/linearizability', 'crates/scenario/src/running', 'crates/scenario/src/plans', 'crates/scenario/src/pattern']);
   // The patterns of a group share monitors and narrators.
@@ -56,8 +55,8 @@ function ofPatterns(patterns) {
       { texts: claims(name), file: `simulator/${name}`, areClaims: true },
       { texts: roles(name), file: 'simulator/roles', context: 'script' },
       { texts: pictureLabels({ name, group }), file: `simulator/${name}` },
-      { texts: longestFirst(narrations(sourcesOf(group))), file: `simulator/narration/${group}`, context: 'narration', topic: `narration of ${name}` },
-      { texts: narrations('crates/scenario/src/pattern').filter(({ text }) => text.endsWith('.')), file: 'simulator/narration/common', context: 'narration', topic: `narration of ${name}` },
+      { texts: narrations(sourcesOf(group)), file: `simulator/narration/${group}`, context: 'narration', topic: `narration of ${name}` },
+      { texts: [...narrations('crates/scenario/src/pattern').filter(({ text }) => text.endsWith('.')), { text: '{0}: {1}' }, { text: '{0}, {1}' }], file: 'simulator/narration/common', context: 'narration', topic: `narration of ${name}` },
       ...groups.get(group) ?? [], ...common, forms('violations'), forms('cures'),
     ]],
   ]);
@@ -65,21 +64,19 @@ function ofPatterns(patterns) {
 
 /** The names of the cures that `impact` tries, its notes and caveats, and what `capacity` says about a limit. @returns {Section[]} */
 function ofImpact() {
-  const [cures, notes] = ['cures', 'notes'].map((name) => stringsIn([`crates/ops/src/impact/${name}.rs`]));
+  const cures = stringsIn(['crates/ops/src/impact/cures.rs']);
   const names = cures.filter(({ text }) => /^(?:an?|another|more|pools|time to) [a-z ,]+$/.test(text));
-  // Most notes get their value by `replace`, and not by `format!`.
-  const sentences = [...cures, ...notes].filter(({ text }) => /^[A-Z].*\.$/.test(text)).map(({ text }) => ({ text: text.replace('{}', '{0}') }));
-  const ofLimits = stringsIn(['crates/ops/src/api/results/limit.rs']).flatMap(({ text }) => text.trim().split(/(?<=\.) /)).filter((text) => text.endsWith('.'));
-  sentences.push(...[...new Set(ofLimits)].map((text) => ({ text })));
+  const templates = templatesIn(['impact', 'capacity', 'api/results'].flatMap((folder) => rustFiles(`crates/ops/src/${folder}`)));
+  const sentences = [...templates, ...cures.filter(({ text }) => /^[A-Z].*\.$/.test(text)), { text: '{0}, {1}' }];
   const file = 'simulator/impact';
-  return [{ texts: names, file, context: 'script' }, { texts: longestFirst(sentences), file, context: 'narration', topic: 'narration of impact' }];
+  return [{ texts: names, file, context: 'script' }, { texts: sentences, file, context: 'narration', topic: 'narration of impact' }];
 }
 
 /** @param {{ url: string, html: string }[]} pages @returns {[string, Section[]][]} */
 function ofLessons(pages) {
   const texts = labTexts();
   /** @param {string} name @returns {Section} */
-  const section = (name) => ({ texts: longestFirst(texts.get(name) ?? []), file: `simulator/lessons/${name}`, topic: 'lab', varies: CODE });
+  const section = (name) => ({ texts: texts.get(name) ?? [], file: `simulator/lessons/${name}`, topic: 'lab' });
   /** @param {string} name @returns {Section} */
   const task = (name) => ({ ...section(name), texts: comments(pages.find(({ url }) => url === `lessons/${name}.html`)?.html ?? '') });
   const names = [...texts.keys()].filter((name) => name !== 'advice');
@@ -94,7 +91,7 @@ function ofFigures(pages) {
   return pages.filter(hasLiveFigures).map(({ url, html }) => {
     const still = stillLabels(html);
     const cases = still.filter(({ text }) => text.match(NUMBERS));
-    return [figuresOf(url), [{ texts: still }, { texts: sliderLabels(html), file: 'simulator/sliders' }, { texts: cases, topic: 'studies', varies: NUMBERS }]];
+    return [figuresOf(url), [{ texts: still }, { texts: sliderLabels(html), file: 'simulator/sliders' }, { texts: cases, topic: 'studies' }]];
   });
 }
 
@@ -152,34 +149,27 @@ export function scriptMessages(pages) {
   });
 }
 
-/** An entry in which all that varies is a placeholder. @param {string} english @param {string} translation @param {RegExp} varies */
-function generalised(english, translation, varies) {
-  // The browser counts the placeholders of a form from the left. One that has some already stays as it is.
-  if (/\{\d+\}/.test(english)) return [english, translation];
-  /** @type {string[]} */
-  const values = [];
-  const form = english.replace(varies, (value) => `{${values.push(value) - 1}}`);
-  return [form, translation.replace(varies, (value) => (values.includes(value) ? `{${values.indexOf(value)}}` : value))];
+/** An entry with placeholders for its numbers, which sliders change. @param {string} english @param {string} translation */
+function withAnyNumbers(english, translation) {
+  const [template, ...numbers] = withNumbersApart(english);
+  return [template, translation.replace(NUMBERS, (number) => (numbers.includes(number) ? `{${numbers.indexOf(number)}}` : number))];
 }
 
 /** A catalogue as a script. @param {Section[]} sections @param {(msgid: string) => string | undefined} translate */
 export function scriptOf(sections, translate) {
   /** @type {Map<string, string>} */
   const texts = new Map();
-  /** @type {Record<string, string[][]>} */
-  const sentences = {};
   for (const section of sections) {
-    const { context, topic, areClaims, varies } = section;
-    for (const text of new Set(section.texts.map((one) => one.text))) {
+    const { context, topic, areClaims } = section;
+    for (const { text, key = text } of section.texts) {
       const msgstr = translate(msgidOf(text, section));
       if (msgstr === undefined) continue;
-      const english = context ? text : oneLine(text);
+      const english = context ? key : oneLine(key);
       const translation = context ? msgstr : msgstr.replace(/`[^`]*`|\\(.)/g, (code, escaped) => escaped ?? code);
-      if (topic) (sentences[topic] ??= []).push(varies ? generalised(english, translation, varies) : [english, translation]);
-      else texts.set(english, areClaims ? translation.replace(/。$/, '') : translation);
+      const [template, form] = topic === 'studies' ? withAnyNumbers(english, translation) : [english, translation];
+      texts.set(topic ? keyOf(topic, template) : template, areClaims ? form.replace(/。$/, '') : form);
     }
   }
   // What was loaded earlier wins, so that no title changes the word on a button, and a live figure has the words of its still one.
-  return `globalThis.translations = new Map([...${JSON.stringify([...texts])}, ...globalThis.translations ?? []]);
-(globalThis.sentenceForms ??= []).push(${JSON.stringify(sentences)});\n`;
+  return `globalThis.translations = new Map([...${JSON.stringify([...texts])}, ...globalThis.translations ?? []]);\n`;
 }

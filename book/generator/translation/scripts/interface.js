@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'acorn';
 import { ROOT, read } from '../../faultlab.js';
 
-/** @typedef {{ text: string, note?: string }} Text */
+/** @typedef {{ text: string, note?: string, key?: string }} Text It is looked up by its `key`, if the page words it differently. */
 
 const EXPLORER = 'crates/render/src/explorer/page';
 

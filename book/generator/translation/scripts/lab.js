@@ -6,7 +6,7 @@ import { withoutCommands } from '../../../web/lesson/commands.js';
 import { ROOT, read } from '../../faultlab.js';
 import { commandMessages } from '../command.js';
 import { translated } from '../html.js';
-import { isDistinct, stringsOf } from './rust.js';
+import { stringsOf } from './rust.js';
 
 /** @typedef {import('./interface.js').Text} Text */
 
@@ -15,8 +15,8 @@ const COURSE = 'lessons/course';
 /** The texts of each lesson by its name. `advice` has those for mistakes that every lesson can have. @returns {Map<string, Text[]>} */
 export function labTexts() {
   const messages = commandMessages();
-  /** @param {string} name */
-  const ofCommand = (name) => messages.filter(({ file }) => file === `lab/${name}`).map(({ msgid }) => ({ text: withoutCommands(msgid) }));
+  /** @param {string} name @returns {Text[]} */
+  const ofCommand = (name) => messages.filter(({ file }) => file === `lab/${name}`).map(({ msgid }) => ({ text: withoutCommands(msgid), key: msgid }));
   const folders = fs.readdirSync(join(ROOT, COURSE)).filter((folder) => fs.existsSync(join(ROOT, COURSE, folder, 'lesson.toml'))).sort();
   const texts = new Map([['advice', ofCommand('advice')]]);
   for (const folder of folders) {
@@ -39,7 +39,7 @@ function cases(folder) {
   const own = `${COURSE}/${folder}/cases.rs`;
   // A short lesson has its cases in one function.
   const code = fs.existsSync(join(ROOT, own)) ? read(own) : /^fn cases\([^]*?^\}/m.exec(read(`${COURSE}/${folder}/mod.rs`))?.[0] ?? '';
-  return [...stringsOf(code), ...stringsOf(read(`${COURSE}/${folder}/generated.rs`))].filter((string) => !string.text.includes('{') || isDistinct(string));
+  return [...stringsOf(code), ...stringsOf(read(`${COURSE}/${folder}/generated.rs`))];
 }
 
 /** The comments of the exercise on a lesson's page. The exercise in JavaScript has the same. @param {string} html */

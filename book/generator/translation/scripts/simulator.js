@@ -5,13 +5,15 @@ import { parse } from 'smol-toml';
 import { START } from '../../../web/playground/start.js';
 import { readChallenges } from '../../challenges.js';
 import { ROOT, pattern, read } from '../../faultlab.js';
-import { isDistinct, rustFiles, sourcesOf, stringsIn, stringsOf } from './rust.js';
+import { isPhrase, rustFiles, sourcesOf, stringsIn, stringsOf, templatesIn } from './rust.js';
 
 /** @typedef {import('./interface.js').Text} Text */
 /** @typedef {{ title?: string, about?: string, story?: import('../../figures/story.js').Story, variants?: Record<string, Scenario> }} Scenario */
 
 /** Files that word a violation, although another file reports it. */
 const CHECKING = /\/(?:properties|liveness|keyspace\/ledger|reasons|conflict)[/.]/;
+const NARRATING = /\/narrator[/.]/;
+const BLAMING = /\/(?:plans|running\/weak)[/.]/;
 
 /** @param {string} text @returns {Scenario} */
 const scenarioOf = (text) => Object(parse(text, { integersAsBigInt: true }));
@@ -52,7 +54,10 @@ export const roles = (name) => noted('The role of a node', pattern(name).roles);
 export function cures(folder) {
   const files = rustFiles(folder).filter((path) => /\/(?:tradeoffs|running\/weak|plans\/absence)\.rs$/.test(path));
   const isSetting = (/** @type {Text} */ { text }) => /^(?:[\w.*[\] ]+ = (?:\{.*\}|\[.*\]|[^ ,;]+)(?:, |$))+$/.test(text);
-  return stringsIn(files).filter(isDistinct).filter((one) => !isSetting(one));
+  // The settings of a cure stay as they are, and only the remark behind them is translated.
+  const parts = files.flatMap((path) => stringsOf(read(path), { withFormats: true })).flatMap(({ text }) => text.split(/; (.*)/s)).map((text) => ({ text }));
+  const reasons = parts.filter(isPhrase).filter((one) => !isSetting(one) && !/\{\S*\}/.test(one.text));
+  return [...templatesIn(rustFiles(folder).filter((path) => BLAMING.test(path))), ...reasons];
 }
 
 /** The words in a pattern's own picture. @param {{ name: string, group: string }} listed */
@@ -64,17 +69,18 @@ export function pictureLabels({ name, group }) {
 
 /** The sentences and cells of the narrators in a folder. @param {string} folder */
 export function narrations(folder) {
-  const narrators = rustFiles(folder).filter((path) => /\/narrator[/.]/.test(path));
-  return narrators.flatMap((path) => stringsOf(read(path), true)).filter(({ before }) => !/\.note\(\s*$/.test(before));
+  const narrators = rustFiles(folder).filter((path) => NARRATING.test(path));
+  return narrators.flatMap((path) => stringsOf(read(path), { withSingleWords: true })).filter(({ before }) => !/\.note\(\s*$/.test(before));
 }
 
 /** What the monitors in a folder say when a property breaks, or was not tested. @param {string} folder */
 export function violations(folder) {
   const monitors = rustFiles(folder).filter((path) => CHECKING.test(path) || /\.(?:violated|broken)\(/.test(read(path)));
-  // Claims and their reasons begin with a capital letter. A piece that is joined to others by hand never arrives alone.
-  const isSaid = (/** @type {{ text: string }} */ { text }) => /^[a-z\d{`]/.test(text) && !/(?<!asked) (?:for|of|about)$/.test(text);
+  // Claims and their reasons begin with a capital letter.
+  const isSaid = (/** @type {{ text: string }} */ { text }) => /^[a-z\d`]/.test(text);
   const lacks = stringsIn(rustFiles(folder)).filter(({ before }) => /(?:\.need|::boxed)\(/.test(before));
-  return [...stringsIn(monitors), ...lacks].filter(isSaid).filter(isDistinct);
+  const templates = templatesIn(rustFiles(folder).filter((path) => !NARRATING.test(path) && !BLAMING.test(path)));
+  return [...templates, ...[...stringsIn(monitors), ...lacks].filter(isSaid).filter(isPhrase)];
 }
 
 /** The claims in a folder. `faultlab explain` leaves out some of those that patterns share. @param {string} folder */

@@ -1,6 +1,6 @@
 // The story of a challenge, its terms, its hints, and the result of the last check.
 import { button, html, set } from '../../shell/explorer.js';
-import { recognised, t, translated } from '../../shell/language.js';
+import { said, t, translated } from '../../shell/language.js';
 import { WORDS } from './strings.js';
 
 /** @import { Brief, Challenge, Goal, Grade, Outcome } from '../../simulator/types.js' */
@@ -45,7 +45,7 @@ export class Panel {
 
   /** @param {Grade} grade */
   showGrade(grade) {
-    this.say(grade.solved ? 'good' : 'wrong', recognised('grades', grade.headline), ...(grade.solved ? [translated(this.challenge.lesson)] : []));
+    this.say(grade.solved ? 'good' : 'wrong', said(grade.headline, 'grades'), ...(grade.solved ? [translated(this.challenge.lesson)] : []));
     if (grade.solved) this.outcome.append(button(WORDS.next, { class: 'button' }, this.owner.next));
     this.showGoals(grade);
   }
@@ -60,14 +60,14 @@ export class Panel {
       const title = html('h2', {}, situation ? t`${WORDS.goals}: ${translated(situation)}` : WORDS.goals, watch);
       return [title, ...goals.filter((goal) => goal.situation === situation).map(goalRow)];
     });
-    const money = budget ? [html('h2', {}, WORDS.budget), row(cost ? cost.spent <= cost.most : undefined, recognised('grades', budget), cost ? WORDS.spent(cost) : '')] : [];
+    const money = budget ? [html('h2', {}, WORDS.budget), row(cost ? cost.spent <= cost.most : undefined, said(budget, 'grades'), cost ? WORDS.spent(cost) : '')] : [];
     this.goals.replaceChildren(...money, ...sections);
   }
 }
 
 /** @param {Goal & Partial<Outcome>} goal */
 function goalRow({ about, wanted, actual, met }) {
-  return row(met, translated(about), actual && wanted ? t`${actual} (${WORDS.wanted(wanted)})` : recognised('violations', actual || wanted));
+  return row(met, translated(about), actual && wanted ? t`${actual} (${WORDS.wanted(wanted)})` : said(actual || wanted, 'grades', 'violations', 'cures'));
 }
 
 /** @param {boolean | undefined} met @param {string} about @param {string} result */

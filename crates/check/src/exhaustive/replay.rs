@@ -2,9 +2,10 @@
 
 use crate::{Findings, Monitor, Property};
 use faultlab_core::actor::Protocol;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::digest::Digest;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub const FOLLOWED: Property = Property::always(
     "every-step-is-possible",
@@ -19,14 +20,14 @@ pub const LIVE: Property = Property::at_end(
 );
 
 /// What the servers of a pattern wait for.
-pub(crate) type Unsettled<P> = fn(&World<P>, &[NodeId]) -> Vec<(NodeId, String)>;
+pub(crate) type Unsettled<P> = fn(&World<P>, &[NodeId]) -> Vec<(NodeId, Text)>;
 
 /// The clients with an open operation, and the servers that have not converged.
-pub(super) fn waiting<P: Protocol>(world: &World<P>, unsettled: Unsettled<P>) -> Vec<(NodeId, String)> {
+pub(super) fn waiting<P: Protocol>(world: &World<P>, unsettled: Unsettled<P>) -> Vec<(NodeId, Text)> {
     let servers: Vec<NodeId> = world.ids().filter(|node| !world.info(*node).client).collect();
     let mut all = unsettled(world, &servers);
     for (client, op) in world.open_ops() {
-        all.push((client, format!("waits for the answer to operation {}", op.0)));
+        all.push((client, text!("waits for the answer to operation {}", op.0)));
     }
     all
 }
@@ -43,7 +44,7 @@ struct Cycle {
     first: u128,
     last: u128,
     steps: usize,
-    waiting: Vec<(NodeId, String)>,
+    waiting: Vec<(NodeId, Text)>,
     /// What could happen all the time, and did not.
     neglected: Vec<u128>,
 }
@@ -56,14 +57,14 @@ impl Cycle {
     }
 
     /// The node that waits for ever, and why.
-    fn verdict(&self) -> Option<(NodeId, String)> {
+    fn verdict(&self) -> Option<(NodeId, Text)> {
         let (node, what) = self.waiting.first().filter(|_| self.first == self.last && self.neglected.is_empty())?;
         let why = match self.steps {
-            0 => "nothing can happen any more".to_owned(),
-            1 => "the last event repeats for ever".to_owned(),
-            steps => format!("the last {steps} events repeat for ever"),
+            0 => text!("nothing can happen any more"),
+            1 => text!("the last event repeats for ever"),
+            steps => text!("the last {steps} events repeat for ever"),
         };
-        Some((*node, format!("{what}, and {why}")))
+        Some((*node, text!("{what}, and {why}")))
     }
 }
 
@@ -81,7 +82,7 @@ impl<P: Protocol> Monitor<P> for Replay<P> {
     fn step(&mut self, world: &World<P>, findings: &mut Findings) {
         if let Some(step) = world.stuck_at() {
             self.cycle = None;
-            let text = format!("step {} is not possible: the nodes do not do what the schedule expects", step + 1);
+            let text = text!("step {} is not possible: the nodes do not do what the schedule expects", step + 1);
             return findings.violated(&FOLLOWED, text);
         }
         if self.repeats_after.is_none_or(|steps| world.stats().events < steps as u64) {

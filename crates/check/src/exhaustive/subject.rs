@@ -9,7 +9,7 @@ use crate::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Choices, Protocol};
 use faultlab_core::engine::digest::Digest;
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Text, Time};
 use faultlab_core::sim::World;
 use faultlab_core::sim::steered::{Prospects, Snapshot, Stimulus};
 use std::any::Any;
@@ -70,7 +70,7 @@ pub trait Subject: Send {
     fn judge(&mut self, monitors: &mut Value, now: Time, event: Option<&Value>, findings: &mut Findings);
     fn judge_end(&self, monitors: &mut Value, findings: &mut Findings);
     /// The nodes that wait, and what for.
-    fn waiting(&self) -> Vec<(NodeId, String)>;
+    fn waiting(&self) -> Vec<(NodeId, Text)>;
 }
 
 type Monitors<P> = Vec<Box<dyn Monitor<P>>>;
@@ -216,7 +216,7 @@ impl<P: Protocol> Subject for Typed<'_, P> {
         typed_mut::<Monitors<P>>(monitors).iter_mut().for_each(|monitor| monitor.end(&self.world, findings));
     }
 
-    fn waiting(&self) -> Vec<(NodeId, String)> {
+    fn waiting(&self) -> Vec<(NodeId, Text)> {
         waiting(&self.world, self.unsettled)
     }
 }

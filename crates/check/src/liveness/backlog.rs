@@ -6,8 +6,9 @@
 
 use crate::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
-use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// Servers finish their work.
 const FINISHED: Property = Property::always(
@@ -26,7 +27,7 @@ pub struct Task {
     /// The server.
     pub node: NodeId,
     /// What it is, in a few words.
-    pub name: String,
+    pub name: Text,
     /// When the server takes it up again, by its own clock. Each call changes it.
     pub due: LocalTime,
     /// Whether servers that work must answer each call. If not, the task may wait until it is due.
@@ -35,8 +36,8 @@ pub struct Task {
 
 impl Task {
     /// A task that servers which work answer at once, so that it always gets further.
-    pub fn new(node: NodeId, name: String) -> Self {
-        Self { node, name, due: LocalTime::default(), awaits: true }
+    pub fn new(node: NodeId, name: impl Into<Text>) -> Self {
+        Self { node, name: name.into(), due: LocalTime::default(), awaits: true }
     }
 
     /// The same, if the server may leave it alone until this moment on its clock.
@@ -103,7 +104,7 @@ impl<P: Protocol> Monitor<P> for Backlog<P> {
             tasks.iter().find(|task| fault_free && known(task).is_some_and(|(_, must)| *must))
         {
             let (server, span) = (&world.info(*node).name, now.since(self.looked));
-            findings.violated(&FINISHED, format!("{server} {name}, and got no further in {span} without any fault"));
+            findings.violated(&FINISHED, text!("{server} {name}, and got no further in {span} without any fault"));
         }
         // A task also changes with the answer to an older call, of which another may have been lost. So those calls must be over.
         let settled = world.fault_free_since().is_some_and(|since| since + world.slowest().times(STEPS) <= self.looked);

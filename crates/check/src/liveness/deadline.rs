@@ -8,6 +8,7 @@ use faultlab_core::actor::{OpId, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const IN_TIME: Property = Property::always(
     "clients-give-up-in-time",
@@ -44,7 +45,7 @@ impl Deadline {
             self.has_expired |= now.since(since) >= self.give_up;
             if now.since(since) > bound {
                 let (name, waited, give_up) = (&world.info(client).name, now.since(since), self.give_up);
-                let text = format!("{name} has waited {waited} for {op}, but must give up after {give_up}");
+                let text = text!("{name} has waited {waited} for {op}, but must give up after {give_up}");
                 return findings.violated(&IN_TIME, text);
             }
             self.open.insert(op, since);

@@ -6,8 +6,9 @@
 
 use crate::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::{Counter, Protocol};
-use faultlab_core::engine::{LocalTime, Span, Time};
+use faultlab_core::engine::{LocalTime, Span, Text, Time};
 use faultlab_core::sim::{Stats, World};
+use faultlab_core::text;
 
 const DIRECT: Property = Property::always(
     "no-retry-without-a-fault",
@@ -20,7 +21,7 @@ const ROUND_TRIP: u64 = 10;
 
 /// What happens only after a timeout.
 struct Detour {
-    text: String,
+    text: Text,
     taken: Box<dyn Fn(&Stats) -> bool + Send>,
     timeout: Span,
     round_trips: u64,
@@ -42,20 +43,20 @@ pub struct GoodPath {
 impl GoodPath {
     /// This counter stays at zero, if so many round trips fit into the timeout.
     pub fn zero(self, counter: Counter, timeout: Span, round_trips: u64) -> Self {
-        let text = format!("the counter `{}` is above zero", counter.name);
+        let text = text!("the counter `{}` is above zero", counter.name);
         self.never(text, move |stats| stats.note(counter.name) > 0, timeout, round_trips)
     }
 
     /// An operation needs at most one message of this kind, if so many round trips fit into the timeout.
     pub fn once(self, kind: &'static str, timeout: Span, round_trips: u64) -> Self {
-        let text = format!("a message of the kind `{kind}` was repeated");
+        let text = text!("a message of the kind `{kind}` was repeated");
         self.never(text, move |stats| Self::sent(stats, kind) > stats.invoked, timeout, round_trips)
     }
 
     /// The counts of the run never show what `text` says, if so many round trips fit into the timeout.
     pub fn never(
         mut self,
-        text: impl Into<String>,
+        text: impl Into<Text>,
         taken: impl Fn(&Stats) -> bool + Send + 'static,
         timeout: Span,
         round_trips: u64,
@@ -106,7 +107,7 @@ impl GoodPath {
         self.look_at = Time::MAX;
         if stats.kinds().values().all(|counts| counts.duplicated + counts.altered + counts.dropped == 0) {
             self.has_judged = true;
-            findings.violated(&DIRECT, format!("{text}, but there was no fault, and {timeout} was enough time"));
+            findings.violated(&DIRECT, text!("{text}, but there was no fault, and {timeout} was enough time"));
         }
     }
 }

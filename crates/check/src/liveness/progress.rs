@@ -10,6 +10,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const NAME: &str = "progress-after-faults";
 
@@ -52,7 +53,7 @@ impl<P: Protocol> Monitor<P> for Progress {
         let completed = |event: &HistoryEvent<P>| matches!(event, HistoryEvent::Return { outcome: Outcome::Ok, invoked, .. } if *invoked >= self.settled);
         if world.now() > self.settled + self.bound {
             self.done = true;
-            let text = format!("no operation that began after {} completed within {}", self.settled, self.bound);
+            let text = text!("no operation that began after {} completed within {}", self.settled, self.bound);
             findings.broken(NAME, text);
         } else if world.history().iter().any(completed) {
             self.done = true;

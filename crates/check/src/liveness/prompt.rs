@@ -9,8 +9,8 @@
 use crate::Property;
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{NodeId, Span, Time};
-use std::fmt;
+use faultlab_core::engine::{NodeId, Span, Text, Time};
+use faultlab_core::text;
 
 pub(super) const PROMPT: Property = Property::always(
     "prompt-when-healthy",
@@ -47,9 +47,9 @@ pub(super) struct Late {
     pub(super) order: Option<u64>,
 }
 
-impl fmt::Display for Late {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "took {}, and its messages and disk writes took at most {} together", self.took, self.bound)
+impl Late {
+    pub(super) fn text(&self) -> Text {
+        text!("took {}, and its messages and disk writes took at most {} together", self.took, self.bound)
     }
 }
 

@@ -12,6 +12,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const SERVED: Property = Property::always(
     "served-when-healthy",
@@ -159,7 +160,7 @@ impl<P: Protocol> Service<P> {
                         .and_then(|prompt| prompt.end(*id, answered, healthy_since, world.slowest(), now));
                     if let Some((client, late)) = late.filter(|(_, late)| late.order == (self.order)(world)) {
                         let name = &world.info(client).name;
-                        findings.violated(&PROMPT, format!("{id} of {name} {late}"));
+                        findings.violated(&PROMPT, text!("{id} of {name} {}", late.text()));
                     }
                 }
             }
@@ -176,7 +177,7 @@ impl<P: Protocol> Service<P> {
         if let Some((id, client)) = late {
             self.queue.done = true;
             let name = &world.info(client).name;
-            let text = format!("{name} waits for an answer, now to {id}, and nothing has gone wrong for {bound}");
+            let text = text!("{name} waits for an answer, now to {id}, and nothing has gone wrong for {bound}");
             findings.violated(&SERVED, text);
         }
     }

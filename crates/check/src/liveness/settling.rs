@@ -6,8 +6,9 @@
 
 use crate::{Findings, Kind, Monitor, Property};
 use faultlab_core::actor::Protocol;
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const NAME: &str = "core-settles";
 
@@ -23,7 +24,7 @@ pub const SETTLING: Property = Property {
 const MOST: usize = 8;
 
 /// The nodes that wait, and what each waits for.
-type Waiting<P> = fn(&World<P>, &[NodeId]) -> Vec<(NodeId, String)>;
+type Waiting<P> = fn(&World<P>, &[NodeId]) -> Vec<(NodeId, Text)>;
 
 /// Checks that a core converges.
 pub struct Settling<P: Protocol> {
@@ -37,13 +38,13 @@ impl<P: Protocol> Settling<P> {
         Self { unsettled, done: false }
     }
 
-    fn waiting(&self, world: &World<P>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn waiting(&self, world: &World<P>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let mut waiting = Vec::new();
         for node in core.iter().filter(|node| !world.is_up(**node)) {
-            waiting.push((*node, "is down".to_owned()));
+            waiting.push((*node, text!("is down")));
         }
         for (client, op) in world.open_ops() {
-            waiting.push((client, format!("waits for the answer to operation {}", op.0)));
+            waiting.push((client, text!("waits for the answer to operation {}", op.0)));
         }
         waiting.append(&mut (self.unsettled)(world, core));
         waiting
@@ -71,15 +72,15 @@ impl<P: Protocol> Monitor<P> for Settling<P> {
         }
         let list = listed(&waiting, &|node| &world.info(node).name);
         let within = world.now().since(settled.since);
-        findings.broken(NAME, format!("{within} after it was healed the core has not converged: {list}"));
+        findings.broken(NAME, text!("{within} after it was healed the core has not converged: {list}"));
     }
 }
 
 /// The first few nodes that wait, by their names.
-fn listed<'w>(waiting: &[(NodeId, String)], name: &dyn Fn(NodeId) -> &'w str) -> String {
-    let mut list: Vec<_> = waiting.iter().take(MOST).map(|(node, text)| format!("{} {text}", name(*node))).collect();
+fn listed<'w>(waiting: &[(NodeId, Text)], name: &dyn Fn(NodeId) -> &'w str) -> Text {
+    let mut list: Vec<_> = waiting.iter().take(MOST).map(|(node, text)| text!("{} {text}", name(*node))).collect();
     if waiting.len() > MOST {
-        list.push(format!("and {} more", waiting.len() - MOST));
+        list.push(text!("and {} more", waiting.len() - MOST));
     }
-    list.join("; ")
+    Text::join(list, "; ")
 }

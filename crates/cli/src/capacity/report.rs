@@ -3,6 +3,7 @@
 use crate::layout::{FACT, fact, one_line, wrapped};
 use crate::output::{BOLD, DIM, styled};
 use crate::{Context, text};
+use faultlab_core::engine::Text;
 use faultlab_ops::api::results::limit;
 use faultlab_ops::capacity::{Answer, Capacity, Edge, Side, Unit};
 use std::fmt::Write as _;
@@ -23,11 +24,11 @@ pub(crate) fn text(cx: &Context, findings: &Capacity, file: Option<&Path>, chart
         None => format!("Objective: {objective}. {start}"),
     };
     let _ = writeln!(out, "{}", styled(DIM, &wrapped(&head, "")));
-    let mut paragraph = |title: String, lines: Vec<String>| {
+    let mut paragraph = |title: String, lines: Vec<Text>| {
         let _ = writeln!(out, "\n{}", styled(BOLD, &title));
         for line in lines {
             // An indented line is for pasting, and stays whole.
-            let _ = writeln!(out, "  {}", if line.starts_with(' ') { line } else { wrapped(&line, "  ") });
+            let _ = writeln!(out, "  {}", if line.starts_with(' ') { line.into() } else { wrapped(&line, "  ") });
         }
     };
     for (name, answer) in answers(findings) {
@@ -35,7 +36,7 @@ pub(crate) fn text(cx: &Context, findings: &Capacity, file: Option<&Path>, chart
     }
     if findings.has_conflict() {
         let reason = "What the second answer needs misses the objective when nothing fails.".to_owned();
-        paragraph("No value suits both".to_owned(), vec![reason]);
+        paragraph("No value suits both".to_owned(), vec![reason.into()]);
     }
     if let Some((overload, answer)) = &findings.recovery {
         paragraph(format!("After an overload: {}", recovery(answer)), limit::after_overload(overload, answer));
@@ -101,9 +102,9 @@ pub(super) fn answers(findings: &Capacity) -> impl Iterator<Item = (String, &Ans
 }
 
 /// The changes that relieve the bottleneck, for pasting.
-fn as_options(value: &str, changes: &[String]) -> Vec<String> {
+fn as_options(value: &str, changes: &[String]) -> Vec<Text> {
     let options = changes.iter().map(|change| format!("  --set {}", text::quoted(change)));
-    [format!("Checked: a run at {value} meets the objective with")].into_iter().chain(options).collect()
+    [format!("Checked: a run at {value} meets the objective with")].into_iter().chain(options).map(Text::from).collect()
 }
 
 /// The command for the first run that fails.

@@ -155,7 +155,7 @@ fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
         None => loss.share(),
     };
     let [before, after] =
-        [before, after].map(|loss| if is_longer { count(loss.lost, "request") } else { percent(share(loss)) });
+        [before, after].map(|loss| if is_longer { count(loss.lost, "request").into() } else { percent(share(loss)) });
     let growth = if before == after { format!("stays {after}") } else { format!("goes from {before} to {after}") };
     // It need not be the assumed machine or the fault that the table shows.
     let is_assumed = target.assumed.is_some() && !target.is_service();
@@ -191,11 +191,8 @@ pub(super) fn remarks_on(comparison: &Comparison) -> Vec<(&'static str, String)>
         .mended
         .iter()
         .map(|how| ("Note", format!("No failures were compared, because the old version was broken. {how}.")));
-    let notes = comparison
-        .notes
-        .iter()
-        .chain(comparison.ranking.iter().flat_map(|ranking| &ranking.notes))
-        .map(|note| ("Note", note.clone()));
+    let of_ranking = comparison.ranking.iter().flat_map(|ranking| &ranking.notes).map(ToString::to_string);
+    let notes = comparison.notes.iter().cloned().chain(of_ranking).map(|note| ("Note", note));
     let rollouts = comparison.worse.iter().filter(|it| it.fault == Fault::Rollout).map(|it| &it.target);
     let rollouts =
         rollouts.filter_map(|it| Some(("Assumed", format!("For a rollout of {}: {}.", it.name, it.assumed.as_ref()?))));
@@ -231,7 +228,7 @@ pub(super) fn remarks(ranking: &Ranking) -> Vec<(&'static str, String)> {
         let remark = ("Assumed", format!("For a {what}: {assumed}."));
         remarks.extend((!remarks.contains(&remark)).then_some(remark));
     }
-    remarks.extend(ranking.notes.iter().map(|note| ("Note", note.clone())));
+    remarks.extend(ranking.notes.iter().map(|note| ("Note", note.to_string())));
     remarks
 }
 

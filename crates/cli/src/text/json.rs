@@ -58,6 +58,6 @@ impl<'a> Json<'a> {
 impl<'a> Cause<'a> {
     pub(crate) fn new(property: &'a str, weak: WeakSetting) -> Self {
         let WeakSetting { setting, reason, cure, replay, .. } = weak;
-        Self { property, setting, reason, cure, replay }
+        Self { property, setting: setting.into(), reason, cure, replay: replay.map(String::from) }
     }
 }

@@ -23,8 +23,11 @@ pub(super) fn brief(graph: &CallGraph) -> String {
         (graph.services().len().saturating_sub(ROWS), "more service"),
         (graph.causes.len().saturating_sub(CAUSES), "more cause"),
     ];
-    let hidden: Vec<String> =
-        hidden.iter().filter(|(number, _)| *number > 0).map(|(number, what)| count(*number as u64, what)).collect();
+    let hidden: Vec<String> = hidden
+        .iter()
+        .filter(|(number, _)| *number > 0)
+        .map(|(number, what)| count(*number as u64, what).into())
+        .collect();
     if !hidden.is_empty() {
         let _ = writeln!(out, "{}", styled(DIM, &format!("{}: --verbose and --json show all", hidden.join(" and "))));
     }

@@ -7,6 +7,7 @@ use crate::numbers::{count, first_of};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
 use crate::{Context, files};
 use faultlab_check::{PropertyStatus, Verdict};
+use faultlab_core::engine::Text;
 use faultlab_core::sim::Remark;
 use faultlab_report::words::clip;
 use faultlab_scenario::{RunReport, Status};
@@ -147,7 +148,7 @@ impl<'a> Table<'a> {
             let room = layout::width() - INDENT.len() - 2;
             notes.push(format!("  {}", styled(DIM, &clip(&one_line(&changes.join(", ")), room))));
         }
-        let expected: Vec<(&str, String)> = broken_as_expected(report).collect();
+        let expected: Vec<_> = broken_as_expected(report).collect();
         if let Some((first, seen)) = expected.first() {
             let names: Vec<&str> = expected.iter().map(|(name, _)| *name).collect();
             // The table of one file tells its story, so it gives an example of each violation, once.
@@ -206,7 +207,7 @@ fn is_variant_of(path: &Path, other: &Path) -> bool {
 }
 
 /// The properties that a run was to break and broke, with what was seen.
-fn broken_as_expected(report: &RunReport) -> impl Iterator<Item = (&'static str, String)> {
+fn broken_as_expected(report: &RunReport) -> impl Iterator<Item = (&'static str, Text)> {
     let is_met = |name: &str| report.properties.iter().any(|p| p.judged.claim.name == name && p.status == Status::Met);
     report.violations().filter(move |(name, _)| is_met(name))
 }

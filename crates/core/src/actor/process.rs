@@ -1,6 +1,8 @@
 //! For nodes that run real programs: faults of their processes, and what a fault may wait for in them.
 
 use crate::engine::Span;
+use crate::engine::Text;
+use crate::text;
 
 /// What a fault does to the process of a node. Its machine stays up.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -40,18 +42,18 @@ impl ProcessFault {
         }
     }
 
-    pub(crate) fn describe(&self, whom: &str) -> String {
+    pub(crate) fn describe(&self, whom: &Text) -> Text {
         match self {
-            Self::Terminate(grace) => format!("terminate {whom}, with {grace} of grace"),
-            Self::Kill => format!("kill {whom}"),
+            Self::Terminate(grace) => text!("terminate {whom}, with {grace} of grace"),
+            Self::Kill => text!("kill {whom}"),
             Self::Reset { peer, port } => {
-                let peer = peer.as_ref().map(|peer| format!(" with {peer}")).unwrap_or_default();
-                let port = port.map(|port| format!(" on port {port}")).unwrap_or_default();
-                format!("reset the connections of {whom}{peer}{port}")
+                let peer = peer.as_ref().map(|peer| text!(" with {peer}")).unwrap_or_default();
+                let port = port.map(|port| text!(" on port {port}")).unwrap_or_default();
+                text!("reset the connections of {whom}{peer}{port}")
             }
-            Self::CorruptFile { file, truncates: true } => format!("cut {file} short on {whom}"),
-            Self::CorruptFile { file, truncates: false } => format!("flip a bit of {file} on {whom}"),
-            Self::Suspend => format!("suspend {whom}"),
+            Self::CorruptFile { file, truncates: true } => text!("cut {file} short on {whom}"),
+            Self::CorruptFile { file, truncates: false } => text!("flip a bit of {file} on {whom}"),
+            Self::Suspend => text!("suspend {whom}"),
         }
     }
 }

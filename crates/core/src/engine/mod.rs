@@ -20,6 +20,7 @@ pub mod signed;
 pub mod size;
 pub mod survival;
 pub mod table;
+pub mod text;
 pub mod time;
 pub mod trace;
 pub mod units;
@@ -29,6 +30,7 @@ use std::fmt;
 pub use factor::Factor;
 pub use signed::{Drift, SignedSpan};
 pub use size::{ByteRate, Bytes};
+pub use text::Text;
 pub use time::{LocalTime, Span, SpanRange, Time};
 pub use units::{Rate, Share};
 

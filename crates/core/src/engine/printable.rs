@@ -4,6 +4,7 @@
 //! rest of a line. Directional marks reorder what is shown. Everything that comes from a user's file and goes to a terminal passes
 //! through [`printable`], which writes such characters as `\u{1b}`.
 
+use super::Text;
 use std::borrow::Cow;
 
 /// The text with every character that a terminal would obey written as its code. Line breaks and tabs stay.
@@ -54,9 +55,9 @@ pub fn thousands(number: u64) -> String {
 }
 
 /// A count of things: `1 event`, `2,049 events`.
-pub fn count(number: u64, thing: &str) -> String {
+pub fn count(number: u64, thing: &str) -> Text {
     let ending = if number == 1 { "" } else { "s" };
-    format!("{} {thing}{ending}", thousands(number))
+    Text::of(format!("{{0}} {thing}{ending}").into(), vec![thousands(number).into()])
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! Records are numbered even if there is no recorder, so a run is the same with and without a trace.
 
 use super::NodeId;
+use super::Text;
 use super::signed::SignedSpan;
 use super::time::{Span, Time};
 use std::any::Any;
@@ -99,7 +100,7 @@ pub enum RecordKind {
         /// Its place in the scenario, from zero.
         fault: u32,
         /// What it does, for people: `crash n2`.
-        text: String,
+        text: Text,
         /// The groups that cannot reach each other; empty unless the fault is a partition.
         groups: Vec<Vec<NodeId>>,
         /// The nodes at the ends of the links that it changes; empty unless it is a fault of single links.
@@ -113,7 +114,7 @@ pub enum RecordKind {
     /// The run settles: the core is healed, and whatever is wrong elsewhere stays as it is.
     Settle {
         /// What this asks, for people: `settle: n1 n2 n3 must converge`.
-        text: String,
+        text: Text,
         /// The servers that must converge.
         core: Vec<NodeId>,
     },
@@ -148,7 +149,7 @@ pub enum RecordKind {
     },
     Violation {
         property: String,
-        text: String,
+        text: Text,
     },
 }
 
@@ -300,6 +301,17 @@ pub struct Trace {
     pub left_out: u64,
     /// What gauges showed, up to where records were left out: all nodes of the first gauge, then those of the next.
     pub gauges: Vec<Track>,
+}
+
+impl Trace {
+    /// What its records say about faults and violations.
+    pub fn texts(&self) -> impl Iterator<Item = &Text> {
+        use RecordKind::{FaultBegin, Settle, Violation};
+        self.records.iter().filter_map(|record| match &record.what {
+            FaultBegin { text, .. } | Settle { text, .. } | Violation { text, .. } => Some(text),
+            _ => None,
+        })
+    }
 }
 
 /// Takes records as they happen. It sees everything and can influence nothing.

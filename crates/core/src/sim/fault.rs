@@ -8,12 +8,14 @@ pub use super::links::Links;
 use super::names;
 use super::node_fault::NodeFault;
 use super::some_of::SomeOf;
+use crate::engine::Text;
 use crate::engine::digest::Digest;
 use crate::engine::network::window::Change;
 use crate::engine::ordered::OrderedMap;
 use crate::engine::random::Stream;
 use crate::engine::trace::NodeInfo;
 use crate::engine::{Factor, NodeId, Span, Time};
+use crate::text;
 use std::fmt;
 use std::hash::{Hash as _, Hasher as _};
 
@@ -227,21 +229,27 @@ fn draw(mut pool: Vec<NodeId>, wanted: usize, rng: &mut Stream) -> Vec<NodeId> {
     pool
 }
 
-/// As a person would say it: `n1, n2`, `the leader`, `2 random servers`.
+impl Targets {
+    /// As a person would say it: `n1, n2`, `the leader`, `2 random servers`.
+    pub(super) fn text(&self) -> Text {
+        match self {
+            Self::Named(patterns) => patterns.join(", ").into(),
+            Self::Role(role) => text!("the {role}"),
+            Self::One(text) => SomeOf::read(text).text(),
+            Self::Region(region) => text!("region {region}"),
+            Self::Random(1) => text!("a random server"),
+            Self::Random(count) => text!("{count} random servers"),
+            Self::Minority => text!("a minority"),
+            Self::Majority => text!("a majority"),
+            Self::All => text!("all servers"),
+            Self::Rest => text!("the rest"),
+        }
+    }
+}
+
 impl fmt::Display for Targets {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Named(patterns) => f.write_str(&patterns.join(", ")),
-            Self::Role(role) => write!(f, "the {role}"),
-            Self::One(text) => SomeOf::read(text).describe(f),
-            Self::Region(region) => write!(f, "region {region}"),
-            Self::Random(1) => f.write_str("a random server"),
-            Self::Random(count) => write!(f, "{count} random servers"),
-            Self::Minority => f.write_str("a minority"),
-            Self::Majority => f.write_str("a majority"),
-            Self::All => f.write_str("all servers"),
-            Self::Rest => f.write_str("the rest"),
-        }
+        f.write_str(&self.text())
     }
 }
 

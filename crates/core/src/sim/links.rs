@@ -2,10 +2,11 @@
 
 use super::fault::{Candidate, Targets};
 use crate::engine::NodeId;
+use crate::engine::Text;
 use crate::engine::network::pipe::Bandwidth;
 use crate::engine::network::window::{Change, Degraded, MessageFault, Release, Selection, Which};
 use crate::engine::random::Stream;
-use std::fmt;
+use crate::text;
 
 /// Links chosen by their ends, at the moment when a fault begins.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,55 +61,47 @@ pub(super) fn word(change: &Change) -> &'static str {
 }
 
 /// What a change does to the links `which`, for people: `clog n1 -> n3`.
-pub(super) fn describe(change: &Change, which: &str) -> String {
+pub(super) fn describe(change: &Change, which: &Text) -> Text {
     match change {
-        Change::Degrade(degraded) => format!("degrade {which}: {}", Settings(degraded)),
+        Change::Degrade(degraded) => text!("degrade {which}: {}", settings(degraded)),
         Change::Phases(split) => {
-            let fate = split.delay.map_or("lost".into(), |by| format!("delayed by {by}"));
-            format!("partition {which} by phase: {} groups, messages between them {fate}", split.groups)
+            let fate = split.delay.map_or(text!("lost"), |by| text!("delayed by {by}"));
+            text!("partition {which} by phase: {} groups, messages between them {fate}", split.groups)
         }
-        Change::Clog(Release::InOrder) => format!("clog {which}"),
-        Change::Clog(Release::Shuffled) => format!("clog {which}, shuffled"),
-        Change::Narrow(Bandwidth { rate, queue: None }) => format!("narrow {which} to {rate}"),
-        Change::Narrow(Bandwidth { rate, queue: Some(queue) }) => format!("narrow {which} to {rate}, queue {queue}"),
-        Change::Corrupt { share, silently: false } => format!("corrupt {share} of {which}"),
-        Change::Corrupt { share, silently: true } => format!("corrupt {share} of {which} unnoticed"),
-        Change::Select(selection, MessageFault::Drop) => format!("drop {} {which}", Selected(selection)),
-        Change::Select(selection, MessageFault::Duplicate) => format!("duplicate {} {which}", Selected(selection)),
-        Change::Select(selection, MessageFault::Delay(by)) => format!("delay {} {which} by {by}", Selected(selection)),
+        Change::Clog(Release::InOrder) => text!("clog {which}"),
+        Change::Clog(Release::Shuffled) => text!("clog {which}, shuffled"),
+        Change::Narrow(Bandwidth { rate, queue: None }) => text!("narrow {which} to {rate}"),
+        Change::Narrow(Bandwidth { rate, queue: Some(queue) }) => text!("narrow {which} to {rate}, queue {queue}"),
+        Change::Corrupt { share, silently: false } => text!("corrupt {share} of {which}"),
+        Change::Corrupt { share, silently: true } => text!("corrupt {share} of {which} unnoticed"),
+        Change::Select(selection, MessageFault::Drop) => text!("drop {}", selected(selection, which)),
+        Change::Select(selection, MessageFault::Duplicate) => text!("duplicate {}", selected(selection, which)),
+        Change::Select(selection, MessageFault::Delay(by)) => text!("delay {} by {by}", selected(selection, which)),
     }
 }
 
 /// `latency 50ms, loss 10%`.
-struct Settings<'a>(&'a Degraded);
-
-impl fmt::Display for Settings<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Degraded { latency, loss, duplicate, reorder, reorder_delay } = self.0;
-        let said = [
-            latency.as_ref().map(|distribution| format!("latency {distribution}")),
-            loss.map(|share| format!("loss {share}")),
-            duplicate.map(|share| format!("duplicate {share}")),
-            reorder.map(|share| format!("reorder {share}")),
-            reorder_delay.map(|range| format!("held up {range}")),
-        ];
-        f.write_str(&said.into_iter().flatten().collect::<Vec<_>>().join(", "))
-    }
+fn settings(degraded: &Degraded) -> Text {
+    let Degraded { latency, loss, duplicate, reorder, reorder_delay } = degraded;
+    let said = [
+        latency.as_ref().map(|distribution| text!("latency {distribution}")),
+        loss.map(|share| text!("loss {share}")),
+        duplicate.map(|share| text!("duplicate {share}")),
+        reorder.map(|share| text!("reorder {share}")),
+        reorder_delay.map(|range| text!("held up {range}")),
+    ];
+    Text::join(said.into_iter().flatten(), ", ")
 }
 
-/// `append no. 2`, `every 3rd message`.
-struct Selected<'a>(&'a Selection);
-
-impl fmt::Display for Selected<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kind = self.0.kind.as_deref().unwrap_or("message");
-        match self.0.which {
-            Which::All => write!(f, "every {kind}"),
-            Which::First(1) => write!(f, "the first {kind}"),
-            Which::First(most) => write!(f, "the first {most} {kind}"),
-            Which::Nth(nth) => write!(f, "{kind} no. {nth}"),
-            Which::Every(every) => write!(f, "one {kind} in {every}"),
-            Which::Share(share) => write!(f, "{share} of {kind}"),
-        }
+/// `append no. 2 n1 -> n2`, `one message in 3 n1 -> n2`.
+fn selected(selection: &Selection, links: &Text) -> Text {
+    let kind = selection.kind.as_deref().map_or_else(|| text!("message"), Text::from);
+    match selection.which {
+        Which::All => text!("every {kind} {links}"),
+        Which::First(1) => text!("the first {kind} {links}"),
+        Which::First(most) => text!("the first {most} {kind} {links}"),
+        Which::Nth(nth) => text!("{kind} no. {nth} {links}"),
+        Which::Every(every) => text!("one {kind} in {every} {links}"),
+        Which::Share(share) => text!("{share} of {kind} {links}"),
     }
 }

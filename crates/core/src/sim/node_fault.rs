@@ -3,9 +3,11 @@
 //! A node fault belongs to the machine, not to the process: a crash does not end it, and a node that is down has it too.
 
 use crate::actor::ProcessFault;
+use crate::engine::Text;
 use crate::engine::survival::OnCrash;
 use crate::engine::trace::Impairment;
 use crate::engine::{Drift, Factor, NodeId, Share, SignedSpan, Span, SpanRange};
+use crate::text;
 
 /// What a fault does to single nodes while it lasts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,29 +76,26 @@ impl Default for NodeSettings {
 
 impl NodeFault {
     /// A description of the fault's effect: `slow n1 (the leader): work x10, disk x1`.
-    pub(super) fn describe(&self, whom: &str) -> String {
+    pub(super) fn describe(&self, whom: &Text) -> Text {
         match self {
             Self::Crash { wipe, restart_delay } => {
-                let wiped = if *wipe { ", wipe the disk" } else { "" };
-                let late = match restart_delay.max.is_zero() {
-                    true => String::new(),
-                    false => format!(", restart {restart_delay} late"),
-                };
-                format!("crash {whom}{wiped}{late}")
+                let wiped = wipe.then(|| text!("wipe the disk"));
+                let late = (!restart_delay.max.is_zero()).then(|| text!("restart {restart_delay} late"));
+                Text::join([text!("crash {whom}")].into_iter().chain(wiped).chain(late), ", ")
             }
             Self::Slow(slowness) => match (slowness.work, slowness.disk) {
-                (work, Factor::ONE) => format!("slow {whom}: work x{work}"),
-                (Factor::ONE, disk) => format!("slow {whom}: disk x{disk}"),
-                (work, disk) => format!("slow {whom}: work x{work}, disk x{disk}"),
+                (work, Factor::ONE) => text!("slow {whom}: work x{work}"),
+                (Factor::ONE, disk) => text!("slow {whom}: disk x{disk}"),
+                (work, disk) => text!("slow {whom}: work x{work}, disk x{disk}"),
             },
-            Self::Stall => format!("stall the disk of {whom}"),
-            Self::LyingSync => format!("syncs lie on {whom}"),
-            Self::DiskFull => format!("fill the disk of {whom}"),
-            Self::DiskError => format!("fail the syncs of {whom}"),
-            Self::ClockStep(by) => format!("set the clock of {whom} by {by}"),
-            Self::ClockDrift(drift) => format!("let the clock of {whom} drift by {drift}"),
-            Self::Errors { share, fast: false } => format!("fail {share} of the requests to {whom}"),
-            Self::Errors { share, fast: true } => format!("fail {share} of the requests to {whom} at once"),
+            Self::Stall => text!("stall the disk of {whom}"),
+            Self::LyingSync => text!("syncs lie on {whom}"),
+            Self::DiskFull => text!("fill the disk of {whom}"),
+            Self::DiskError => text!("fail the syncs of {whom}"),
+            Self::ClockStep(by) => text!("set the clock of {whom} by {by}"),
+            Self::ClockDrift(drift) => text!("let the clock of {whom} drift by {drift}"),
+            Self::Errors { share, fast: false } => text!("fail {share} of the requests to {whom}"),
+            Self::Errors { share, fast: true } => text!("fail {share} of the requests to {whom} at once"),
             Self::Process(fault) => fault.describe(whom),
         }
     }

@@ -4,6 +4,8 @@
 //! It stays a text because a fault's random numbers derive from it, and stored seeds must give the same runs. `*` stands for any role.
 
 use super::fault::Candidate;
+use crate::engine::Text;
+use crate::text;
 use std::fmt;
 
 /// Some of the servers in a role, in a region, or both.
@@ -37,13 +39,17 @@ impl SomeOf {
     }
 
     /// In words, as in `2 servers in the role follower in region eu`.
-    pub(super) fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (self.count, &self.role) {
-            (None | Some(1), role) => write!(f, "a {}", role.as_deref().unwrap_or("server"))?,
-            (Some(count), None) => write!(f, "{count} servers")?,
-            (Some(count), Some(role)) => write!(f, "{count} servers in the role {role}")?,
+    pub(super) fn text(&self) -> Text {
+        let servers = match (self.count, &self.role) {
+            (None | Some(1), None) => text!("a server"),
+            (None | Some(1), Some(role)) => text!("a {role}"),
+            (Some(count), None) => text!("{count} servers"),
+            (Some(count), Some(role)) => text!("{count} servers in the role {role}"),
+        };
+        match &self.region {
+            Some(region) => text!("{servers} in region {region}"),
+            None => servers,
         }
-        self.region.as_ref().map_or(Ok(()), |region| write!(f, " in region {region}"))
     }
 }
 

@@ -4,11 +4,13 @@
 
 use super::fault::{Action, Candidate, Targets, choose_groups};
 use super::{links, names};
+use crate::engine::Text;
 use crate::engine::network::reach::Cut;
 use crate::engine::network::window::{Change, Scope};
 use crate::engine::random::Stream;
 use crate::engine::trace::RecordKind;
 use crate::engine::{NodeId, SpanRange};
+use crate::text;
 
 /// The nodes that the fault affects now: the groups of a partition; the two sides of a bridge, then the bridge; the
 /// senders and the receivers of links; else one group. A surge affects the clients that are `paced`.
@@ -48,49 +50,46 @@ pub(super) fn record(
 ) -> RecordKind {
     let (mut text, (groups, ends)) = (describe(action, groups, nodes), picture(action, groups));
     if let Some(by) = late {
-        text += &format!(", the copy {by} later");
+        text = text!("{text}, the copy {by} later");
     }
     RecordKind::FaultBegin { fault, text, groups, ends }
 }
 
 /// What a fault does, with the names of its targets: `crash n2 (the leader)`.
-fn describe(action: &Action, groups: &[Vec<NodeId>], nodes: &[Candidate]) -> String {
+fn describe(action: &Action, groups: &[Vec<NodeId>], nodes: &[Candidate]) -> Text {
     let names = |group: &[NodeId]| match group {
-        [] => "no node".to_string(),
+        [] => text!("no node"),
         _ => {
             let some: Vec<&str> = group.iter().map(|node| nodes[node.index()].info.name.as_str()).collect();
-            names::told(&some, nodes.iter().map(|node| node.info.name.as_str()))
+            names::told(&some, nodes.iter().map(|node| node.info.name.as_str())).into()
         }
     };
-    let one = |verb: &str, who: &Targets| match who {
-        Targets::Named(_) => format!("{verb} {}", names(&groups[0])),
-        _ => format!("{verb} {} ({who})", names(&groups[0])),
+    let whom = |who: &Targets| match who {
+        Targets::Named(_) => names(&groups[0]),
+        _ => text!("{} ({})", names(&groups[0]), who.text()),
     };
     match action {
-        Action::Surge(times) => format!("{times} times as many operations"),
-        Action::Partition(_) => {
-            let groups: Vec<String> = groups.iter().map(|group| names(group)).collect();
-            format!("partition {}", groups.join(" | "))
-        }
-        Action::Crash(who) => one("crash", who),
-        Action::Pause(who) => one("pause", who),
-        Action::Node(who, node_fault) => node_fault.describe(one("", who).trim_start()),
+        Action::Surge(times) => text!("{times} times as many operations"),
+        Action::Partition(_) => text!("partition {}", Text::join(groups.iter().map(|group| names(group)), " | ")),
+        Action::Crash(who) => text!("crash {}", whom(who)),
+        Action::Pause(who) => text!("pause {}", whom(who)),
+        Action::Node(who, node_fault) => node_fault.describe(&whom(who)),
         Action::Bridge(who) => {
-            format!("{} joins {} | {}", one("", who).trim_start(), names(&groups[0]), names(&groups[1]))
+            text!("{} joins {}", whom(who), text!("{} | {}", names(&groups[0]), names(&groups[1])))
         }
         Action::Window(_, change @ Change::Phases(_)) => links::describe(change, &names(&groups[0])),
-        Action::Ring(_) => format!("ring {}", names(&groups[0])),
+        Action::Ring(_) => text!("ring {}", names(&groups[0])),
         Action::OneWay(links) | Action::Window(links, _) => {
             let end = |group: &[NodeId], who: &Targets| match who {
                 Targets::Named(_) => names(group),
-                _ if group.len() > 3 => who.to_string(),
-                _ => format!("{} ({who})", names(group)),
+                _ if group.len() > 3 => who.text(),
+                _ => text!("{} ({})", names(group), who.text()),
             };
-            let arrow = if links.both_ways { "<->" } else { "->" };
-            let which = format!("{} {arrow} {}", end(&groups[0], &links.from), end(&groups[1], &links.to));
+            let arrow = if links.both_ways { " <-> " } else { " -> " };
+            let which = Text::join([end(&groups[0], &links.from), end(&groups[1], &links.to)], arrow);
             match action {
                 Action::Window(_, change) => links::describe(change, &which),
-                _ => format!("cut {which}"),
+                _ => text!("cut {which}"),
             }
         }
     }

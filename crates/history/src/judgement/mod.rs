@@ -21,6 +21,7 @@ mod shapes;
 mod tests;
 
 pub use catalogue::{Criterion, MODELS, Subject};
+use faultlab_core::engine::Text;
 pub use object::linearizable;
 pub use request::{Keys, Request};
 
@@ -65,7 +66,7 @@ pub struct Judgement {
     /// The verdict.
     pub verdict: Verdict,
     /// What was found, in a line.
-    pub headline: String,
+    pub headline: Text,
     /// What there is to say about it, in lines; empty if there is nothing.
     pub text: String,
     /// The same for programs.
@@ -76,7 +77,7 @@ pub struct Judgement {
 
 impl Judgement {
     /// Nothing wrong was found.
-    pub fn pass(headline: impl Into<String>) -> Self {
+    pub fn pass(headline: impl Into<Text>) -> Self {
         Self {
             verdict: Verdict::Pass,
             headline: headline.into(),
@@ -87,7 +88,7 @@ impl Judgement {
     }
 
     /// The verdict is unknown.
-    pub fn unknown(headline: impl Into<String>) -> Self {
+    pub fn unknown(headline: impl Into<Text>) -> Self {
         Self { verdict: Verdict::Unknown, ..Self::pass(headline) }
     }
 

@@ -8,6 +8,7 @@ use crate::story::{Picture, Story};
 use crate::{Verdict, convergence, sequential, sessions};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::text;
 use serde_json::{Value, json};
 
 /// Judges a history of the object `M`, which begins as the request says.
@@ -84,7 +85,7 @@ fn first_seen<M: Model>(model: &M, history: &History) -> Result<Option<Datum>, B
 
 /// The judgement of a history that only its first value contradicts.
 fn of_first_value(judgement: Judgement, first: &Datum, seen: &Datum) -> Judgement {
-    let headline = format!("{} It passes with `--initial {seen}`.", judgement.headline);
+    let headline = text!("{} It passes with `--initial {seen}`.", judgement.headline);
     let text = format!(
         "{}\nThe first value is the only contradiction: the object is taken to begin with {first}, and clients saw {seen} \
          before anything wrote it. If it began with {seen}, say so with `--initial {seen}`.\n",
@@ -159,7 +160,7 @@ fn broken(history: &History, violation: &Violation) -> Judgement {
     let story = Story::of(
         history,
         title,
-        violation.conflict.clone(),
+        violation.conflict.to_string(),
         &violation.window,
         &violation.order,
         &[violation.culprit],
@@ -189,7 +190,7 @@ fn broken(history: &History, violation: &Violation) -> Judgement {
     if let Some(failed) = failed {
         detail["failed"] = one(failed);
     }
-    let headline = format!("not linearizable: {}", violation.conflict);
+    let headline = text!("not linearizable: {}", violation.conflict);
     if !violation.is_located() {
         detail["located"] = false.into();
         let text = format!("{}\n{} A larger `--budget` may find it.\n", violation.conflict, violation.state);

@@ -1,6 +1,8 @@
 //! Why there is no verdict, and what helps.
 
 use crate::history::{Datum, History};
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 
 /// What was found out before a limit was reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,15 +22,15 @@ pub struct Doubt {
 
 impl Doubt {
     /// Why there is no verdict, in a line.
-    pub fn headline(&self) -> String {
+    pub fn headline(&self) -> Text {
         let limit = if self.memory { "memory" } else { "steps" };
         let decided = self.keys - self.undecided;
         let keys = match (self.keys, self.undecided) {
-            (1, _) => String::new(),
-            (_, 1) => format!("; {decided} keys are linearizable, 1 is undecided"),
-            (_, undecided) => format!("; {decided} keys are linearizable, {undecided} are undecided"),
+            (1, _) => Text::default(),
+            (_, 1) => text!("; {decided} keys are linearizable, 1 is undecided"),
+            (_, undecided) => text!("; {decided} keys are linearizable, {undecided} are undecided"),
         };
-        format!("the search reached its limit of {limit} after {} steps{keys}", self.steps)
+        text!("the search reached its limit of {limit} after {} steps{keys}", self.steps)
     }
 
     /// What was judged, and what helps, in lines.

@@ -10,6 +10,8 @@ use super::search::Call;
 use crate::history::{Datum, History};
 use crate::models::Model;
 use crate::models::reading::Part;
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 
 /// How many operations of the legal order are shown before the one that fits nowhere.
 const SHOWN: usize = 8;
@@ -24,7 +26,7 @@ pub struct Violation {
     /// The operation that fits nowhere.
     pub culprit: u32,
     /// The conflict, in one sentence.
-    pub conflict: String,
+    pub conflict: Text,
     /// What the object holds after the legal order, and what it would answer, in one sentence.
     pub state: String,
     /// How many operations there are on this key.
@@ -46,7 +48,7 @@ impl Violation {
             key: part.key.cloned(),
             order: Vec::new(),
             culprit,
-            conflict: format!("No legal order explains the operations up to the end of this one: {told}."),
+            conflict: text!("No legal order explains the operations up to the end of this one: {told}."),
             state: UNLOCATED.into(),
             operations: part.calls.len(),
             window: vec![culprit],
@@ -123,9 +125,9 @@ impl<M: Model> Scene<'_, '_, M> {
         &self.part.calls[place as usize]
     }
 
-    pub(super) fn name(&self, place: u32) -> String {
+    pub(super) fn name(&self, place: u32) -> Text {
         let operation = &self.history.operations[self.part.sources[place as usize] as usize];
-        format!("`{}` of {}", self.history.asked(operation), self.process(place))
+        text!("`{}` of {}", self.history.asked(operation), self.process(place))
     }
 
     pub(super) fn process(&self, place: u32) -> String {

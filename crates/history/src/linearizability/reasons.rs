@@ -9,13 +9,15 @@ use super::search::NEVER;
 use crate::models::Model;
 use crate::models::collection::Access;
 use crate::models::reading::failed_write;
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 
 /// How many operations a sentence names.
 const NAMED: usize = 3;
 
 impl<M: Model> Scene<'_, '_, M> {
     /// The sentence about a failed operation that alone explains the culprit's answer, and its place in the history.
-    pub(super) fn failed_cause(&self) -> Option<(String, u32)> {
+    pub(super) fn failed_cause(&self) -> Option<(Text, u32)> {
         let culprit = self.call(self.culprit);
         let seen = self.seen().or_else(|| culprit.seen.cloned()).filter(|seen| *seen != self.model.first_value())?;
         let is_source = |place: u32| self.written(place) == Some(&seen) && self.call(place).begin < culprit.end;
@@ -24,7 +26,7 @@ impl<M: Model> Scene<'_, '_, M> {
         }
         let place = failed_write(self.model, self.history, self.part, &seen, culprit.end)?;
         let failed = &self.history.operations[place as usize];
-        let sentence = format!(
+        let sentence = text!(
             "{} ended at {} and shows the effect of `{}` of {}, which was reported as failed at {}.",
             self.name(self.culprit),
             self.ended(self.culprit),
@@ -36,7 +38,7 @@ impl<M: Model> Scene<'_, '_, M> {
     }
 
     /// A reason that fits into a sentence, with the calls that it names.
-    pub(super) fn reason(&self) -> Option<(String, Vec<u32>)> {
+    pub(super) fn reason(&self) -> Option<(Text, Vec<u32>)> {
         let seen = self.seen()?;
         // With operations whose effect depends on what was there, a value may come about without being written.
         let simple = |place: u32| {
@@ -53,8 +55,8 @@ impl<M: Model> Scene<'_, '_, M> {
         let at_first = seen == self.model.first_value();
         if in_time.is_empty() && !at_first {
             let what = match writers.first() {
-                None => format!("{name} ended at {at}, but nothing ever wrote {seen}."),
-                Some(first) => format!(
+                None => text!("{name} ended at {at}, but nothing ever wrote {seen}."),
+                Some(first) => text!(
                     "{name} ended at {at}, but nothing wrote {seen} before {} began at {}.",
                     self.name(*first),
                     self.begun(*first)
@@ -71,7 +73,7 @@ impl<M: Model> Scene<'_, '_, M> {
         };
         let over = self.others().filter(overwrites).max_by_key(|place| self.call(*place).end)?;
         let value = self.written(over).expect("what overwrites writes");
-        let what = format!(
+        let what = text!(
             "{name} ended at {at}, but {value} was acknowledged to {} at {}, before it began at {}, and nothing wrote {seen} after {value}.",
             self.process(over),
             self.ended(over),
@@ -82,28 +84,28 @@ impl<M: Model> Scene<'_, '_, M> {
     }
 
     /// What contradicts the culprit, given the operations that contradict each other.
-    pub(super) fn contradiction(&self, core: &[u32]) -> String {
+    pub(super) fn contradiction(&self, core: &[u32]) -> Text {
         let (name, at) = (self.name(self.culprit), self.ended(self.culprit));
         if let Some(what) = self.of_queue(core) {
-            return format!("{name} ended at {at}, but {what}.");
+            return text!("{name} ended at {at}, but {what}.");
         }
         let others: Vec<u32> = core.iter().copied().filter(|place| *place != self.culprit).collect();
         match others.as_slice() {
-            [] => format!("{name} ended at {at}, but none of the operations that had begun by then explains it."),
-            [other] => format!(
+            [] => text!("{name} ended at {at}, but none of the operations that had begun by then explains it."),
+            [other] => text!(
                 "{name} ended at {at} and contradicts {}: no order explains both, whatever the other operations did.",
                 self.name(*other)
             ),
             others if others.len() <= NAMED => {
-                let names: Vec<String> = others.iter().map(|place| self.name(*place)).collect();
+                let names: Vec<Text> = others.iter().map(|place| self.name(*place)).collect();
                 let (last, first) = names.split_last().expect("there are several");
-                format!(
+                text!(
                     "{name} ended at {at} and contradicts {} and {last}: no order explains all {}, whatever the other operations did.",
-                    first.join(", "),
+                    Text::join(first, ", "),
                     core.len()
                 )
             }
-            others => format!(
+            others => text!(
                 "{name} ended at {at} and contradicts {} other operations: no order explains all {}, whatever the rest did.",
                 others.len(),
                 core.len()
@@ -112,15 +114,15 @@ impl<M: Model> Scene<'_, '_, M> {
     }
 
     /// Nothing short is known.
-    pub(super) fn no_order(&self) -> String {
+    pub(super) fn no_order(&self) -> Text {
         let end = self.call(self.culprit).end;
         let begun = self.part.calls.iter().filter(|call| call.begin < end).count();
         let (name, at) = (self.name(self.culprit), self.ended(self.culprit));
-        format!("{name} ended at {at}, but no order of the {begun} operations that had begun by then explains it.")
+        text!("{name} ended at {at}, but no order of the {begun} operations that had begun by then explains it.")
     }
 
     /// Why a value should not have come out of a queue, or why something should.
-    fn of_queue(&self, core: &[u32]) -> Option<String> {
+    fn of_queue(&self, core: &[u32]) -> Option<Text> {
         let access = |place: u32| self.model.access(&self.call(place).op, self.call(place).seen);
         let of = |wanted: Access<'_>| {
             core.iter().copied().filter(|place| access(*place) == Some(wanted)).collect::<Vec<_>>()
@@ -132,10 +134,10 @@ impl<M: Model> Scene<'_, '_, M> {
                 let (puts, takes) = (of(Access::Put(value)), of(Access::Take(Some(value))));
                 let before = takes.iter().copied().find(|place| *place != self.culprit);
                 match (puts.as_slice(), before) {
-                    ([], _) => Some(format!("nothing had put {value} in before")),
+                    ([], _) => Some(text!("nothing had put {value} in before")),
                     ([_], Some(before)) => {
                         let (taker, at) = (self.name(before), self.ended(before));
-                        Some(format!("{value} was put in once, and {taker}, which ended at {at}, took it out as well"))
+                        Some(text!("{value} was put in once, and {taker}, which ended at {at}, took it out as well"))
                     }
                     ([put], None) => {
                         let rest: Vec<u32> = others.filter(|place| place != put).collect();
@@ -143,7 +145,7 @@ impl<M: Model> Scene<'_, '_, M> {
                         let Some(Access::Put(first)) = access(*other) else { return None };
                         let earlier = self.call(*other).end < self.call(*put).begin;
                         earlier.then(|| {
-                            format!(
+                            text!(
                                 "{first} was put in before {value}, by {}, and nothing had taken it out",
                                 self.name(*other)
                             )
@@ -157,7 +159,7 @@ impl<M: Model> Scene<'_, '_, M> {
                 let [other] = rest.as_slice() else { return None };
                 let Some(Access::Put(value)) = access(*other) else { return None };
                 let there = self.call(*other).end < culprit.begin;
-                there.then(|| format!("{} had put {value} in, and nothing had taken it out", self.name(*other)))
+                there.then(|| text!("{} had put {value} in, and nothing had taken it out", self.name(*other)))
             }
             _ => None,
         }

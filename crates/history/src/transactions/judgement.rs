@@ -7,6 +7,7 @@ use crate::Verdict;
 use crate::history::{self, BadHistory, Datum};
 use crate::judgement::{Judgement, Request};
 use crate::story::{Card, Cycle, Picture};
+use faultlab_core::text;
 
 /// Judges a history of any format that was read already.
 ///
@@ -32,7 +33,8 @@ fn judgement(mut history: History, request: &Request) -> Result<Judgement, BadHi
     }
     let (report, mut judgement) = at_level(&history, request);
     if let Some(value) = explained_by(history, request, &report) {
-        judgement.headline.push_str(&format!("; it passes if registers begin with {value}: `--initial {value}`"));
+        judgement.headline =
+            text!("{}; it passes if registers begin with {value}: `--initial {value}`", judgement.headline);
     }
     Ok(judgement)
 }
@@ -52,7 +54,7 @@ fn at_level(history: &History, request: &Request) -> (Report, Judgement) {
     let breaking: Vec<&AnomalyReport> = report.anomalies.iter().filter(|found| forbids(found.anomaly)).collect();
     let mut judgement = Judgement {
         verdict: report.verdict,
-        headline: headline(&report, request.level(), &breaking),
+        headline: headline(&report, request.level(), &breaking).into(),
         text: if report.anomalies.is_empty() { String::new() } else { body(&report) },
         detail: serde_json::to_value(&report).expect("a report is plain data"),
         picture: cycle(&report).map(Picture::Circle),

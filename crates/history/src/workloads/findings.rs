@@ -7,6 +7,7 @@ use crate::Verdict;
 use crate::history::{Datum, History};
 use crate::judgement::Judgement;
 use crate::story::{Picture, Story};
+use faultlab_core::text;
 use serde_json::{Map, Value, json};
 
 /// How many elements of a class are named.
@@ -119,7 +120,7 @@ impl Findings {
         text.push_str(&format!("\nIn all: {}.\n", found.join(", ")));
         Judgement {
             verdict: Verdict::Fail,
-            headline: format!("{}: {}", class.name, case.conflict),
+            headline: text!("{}: {}", class.name, case.conflict),
             text,
             detail: Value::Object(detail),
             picture: Some(picture(history, class.name, case, &shown)),

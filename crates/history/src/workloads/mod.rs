@@ -51,6 +51,7 @@ use super::models::Asked;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::text;
 
 /// Judges each key of a history by itself, if its operations name keys. The first violation counts; without one, a key that is
 /// not known to be right makes the whole unknown.
@@ -79,7 +80,7 @@ fn each_key(
         };
         let mut judgement = judge(&part)?;
         if let Some(key) = key {
-            judgement.headline = format!("key {key}: {}", judgement.headline);
+            judgement.headline = text!("key {key}: {}", judgement.headline);
         }
         match judgement.verdict {
             Verdict::Fail => return Ok(judgement),
@@ -89,7 +90,7 @@ fn each_key(
     }
     Ok(unknown.or(passed).map_or_else(
         || Judgement::unknown("the history has no operations"),
-        |judgement| Judgement { headline: format!("{} ({count} keys were judged)", judgement.headline), ..judgement },
+        |judgement| Judgement { headline: text!("{} ({count} keys were judged)", judgement.headline), ..judgement },
     ))
 }
 

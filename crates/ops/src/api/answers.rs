@@ -4,6 +4,7 @@ use super::results::capacity::Capacity;
 use super::results::impact::{Measured, Ranking, SinglePoint};
 use super::results::judge::JudgeSummary;
 use super::results::shrink::ShrinkSummary;
+use faultlab_core::engine::Text;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -63,7 +64,7 @@ pub struct Scenarios {
 pub(super) struct Explained<'a> {
     pub(super) summary: Capacity<'a>,
     /// In the order of `without_faults`, `with_faults` and `recovery`.
-    pub(super) details: [Option<Vec<String>>; 3],
+    pub(super) details: [Option<Vec<Text>>; 3],
 }
 
 #[derive(Serialize, JsonSchema)]

@@ -6,7 +6,8 @@ use super::{Edge, Relief, Side};
 use crate::what_if::{PILES_UP, backlog, failing_optional_calls, outcomes, unfinished_release};
 use faultlab_check::Remark;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Share, Span, Text};
+use faultlab_core::text;
 use faultlab_report::graph::{CallGraph, Cause, Effect, Health, Service};
 use faultlab_scenario::RunReport;
 use std::cmp::Reverse;
@@ -266,29 +267,27 @@ impl Answer {
     }
 
     /// What fails at the limit, or may fail, although the objective does not see it, in sentences.
-    pub fn unseen(&self) -> Vec<String> {
+    pub fn unseen(&self) -> Vec<Text> {
         let Some(held) = self.median().and_then(|(limit, search)| search.trial_at(limit)) else { return Vec::new() };
         let stats = &held.report.stats;
         let of_all = stats.success_rate().map_or(0, |share| u64::from(share.as_ppm()));
         let is_starved =
             |remark: &&Remark| remark.counts.get("lowest_success_ppm").is_some_and(|it| it * 20 < of_all * 19);
         let endpoints = stats.remarks().iter().find(is_starved).map(|remark| {
-            format!("At the limit, endpoints fare unequally ({}). `endpoint_success_rate` bounds that.", remark.text)
+            text!("At the limit, endpoints fare unequally ({}). `endpoint_success_rate` bounds that.", remark.text)
         });
         let optional = self.failing().map_or(Vec::new(), |trial| failing_optional_calls(&trial.report));
         let optional = (!optional.is_empty())
-            .then(|| format!("Just beyond the limit, optional calls fail, and do not count: {}.", optional.join(", ")));
+            .then(|| text!("Just beyond the limit, optional calls fail, and do not count: {}.", optional.join(", ")));
         let release = unfinished_release(&held.report)
-            .map(|text| format!("The limit may be too generous: {text}. Try a longer duration."));
+            .map(|text| text!("The limit may be too generous: {text}. Try a longer duration."));
         let drift = self.0[0].drifts_to.map(|kept| {
-            format!(
-                "The limit does not last: at this load the autoscaler goes to {kept}, and there the objective fails."
-            )
+            text!("The limit does not last: at this load the autoscaler goes to {kept}, and there the objective fails.")
         });
         let is_saturation = self.failing().is_some_and(|trial| trial.unmet().eq([PILES_UP]) || trial.is_turned_down());
         let is_of_rate = self.edge().and_then(Edge::side) == Some(Side::Below);
         let saturation = (is_saturation && is_of_rate).then(|| {
-            "Nothing is to spare at this limit, and a run can overrate it by a few percent. Leave a margin.".to_owned()
+            text!("Nothing is to spare at this limit, and a run can overrate it by a few percent. Leave a margin.")
         });
         [drift, endpoints, optional, release, saturation].into_iter().flatten().collect()
     }

@@ -10,7 +10,8 @@ use faultlab_architecture::brief::Brief;
 use faultlab_architecture::calls::{Backoff, Budget, Call, CallSettings, Ejection, Failures, Pool};
 use faultlab_architecture::operations::Scale;
 use faultlab_architecture::{CallProfile, Database, Route, Shutdown, service_in};
-use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Rate, Share, Span, Text};
+use faultlab_core::text;
 use faultlab_scenario::Document;
 use toml::{Table, Value};
 
@@ -29,7 +30,7 @@ pub struct Cure {
     /// Lines of TOML, which `--set` takes too.
     pub changes: Vec<String>,
     /// What it takes in a real system, or what it assumes.
-    pub caveat: Option<String>,
+    pub caveat: Option<Text>,
     /// If the system was imported: the same change for the files that it came from.
     pub manifests: Vec<String>,
     /// What it sets in the calls to the target.
@@ -70,7 +71,7 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
     let timeout = CallSettings { timeout: Some(attempt), ..CallSettings::default() };
     let with_calls = |name, calls| Cure { name, changes: of_calls(file, target, &calls), calls, ..Cure::default() };
     let with_retry = |name, attempt: Span| Cure {
-        caveat: Some(retry_caveat(file, target).to_owned()),
+        caveat: Some(retry_caveat(file, target).into()),
         ..with_calls(name, retry_elsewhere(&in_force(file, target), attempt))
     };
     let elsewhere = with_retry("a retry on another instance", attempt);
@@ -156,7 +157,8 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
     };
     let with_retry = |name, retry: Cure, is_fallback| {
         let changes = [more.changes.clone(), retry.changes].concat();
-        let caveat = [more.caveat.clone(), retry.caveat].into_iter().flatten().reduce(|all, next| all + " " + &next);
+        let caveat =
+            [more.caveat.clone(), retry.caveat].into_iter().flatten().reduce(|all, next| Text::join([all, next], " "));
         Cure { name, changes, calls: retry.calls, caveat, is_fallback, ..more.clone() }
     };
     cures.push(more.clone());
@@ -239,10 +241,7 @@ fn optional(file: &Subject, target: &Target, timeout: Span) -> Option<Cure> {
         name: "an optional call",
         changes: in_services(file, &service.name, &Call { optional: true, ..Call::to("").with(&calls) }),
         is_optional: true,
-        caveat: Some(format!(
-            "This is a cure only if its callers can really do without the answer of {}.",
-            service.name
-        )),
+        caveat: Some(text!("This is a cure only if its callers can really do without the answer of {}.", service.name)),
         calls,
         ..Cure::default()
     })
@@ -333,10 +332,10 @@ fn line((key, value): (String, Value)) -> String {
     format!("{key} = {value}")
 }
 
-fn caveat(stores: &[&Affected]) -> Option<String> {
+fn caveat(stores: &[&Affected]) -> Option<Text> {
     let names: Vec<&str> = stores.iter().map(|store| store.name.as_str()).collect();
     (!names.is_empty()).then(|| {
-        format!(
+        text!(
             "There is data in {}, so this needs replication and a failover, which a higher number of pods does not give. That it \
              takes {FAILOVER} is an assumption: many databases need 30s or more.",
             names.join(", ")

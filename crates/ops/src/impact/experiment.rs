@@ -381,7 +381,11 @@ impl Experiment {
         let shown = if target.scope.is_place() { 3 } else { 1 };
         let dead = dead_letters(&run).filter(|(_, count)| count.bad > 0);
         let dead = dead.map(|(queue, count)| format!("{queue} gave up {} of its messages as dead letters.", count.bad));
-        Ok(causes.take(shown).map(|cause| cause.text.clone()).chain(dead).reduce(|all, text| format!("{all} {text}")))
+        Ok(causes
+            .take(shown)
+            .map(|cause| cause.text.to_string())
+            .chain(dead)
+            .reduce(|all, text| format!("{all} {text}")))
     }
 
     /// The index of the first length that is at least this one.

@@ -32,6 +32,7 @@ mod timeouts;
 
 pub use compare::{Comparison, Difference, compare};
 pub use cures::Cure;
+use faultlab_core::text;
 pub use loss::{Loss, Part};
 pub use parts::{Measured, measure_part, rank_measured};
 pub use ranking::{Harm, Ranking, Row, Tried};
@@ -40,8 +41,8 @@ pub use targets::{Fault, Scope, Target};
 use crate::what_if::{SERVICES, Subject};
 use crate::{Control, Error, Loaded, Result};
 use experiment::Experiment;
-use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::{Span, Text};
 use runner::{Runner, Trial};
 use std::cmp::Reverse;
 
@@ -147,7 +148,7 @@ fn rank(
         match row(target, faults) {
             Ok(row) => events.push(row),
             Err(Error::Changed { problem, .. }) => {
-                notes.push(format!("It was not tried what happens if {happening}: {}.", problem.message));
+                notes.push(text!("It was not tried what happens if {happening}: {}.", problem.message));
             }
             Err(error) => return Err(error),
         }
@@ -160,7 +161,7 @@ fn rank(
         .for_each(|it| it.order_by_key(|row| Reverse(row.severity())));
     let others = events.iter().filter(|row| !row.target.scope.is_place());
     let uncured: Vec<Row> = rows.iter().chain(others).chain(&assumed_places).cloned().collect();
-    notes.extend(runner.prolong(&experiment, &uncured)?);
+    notes.extend(runner.prolong(&experiment, &uncured)?.into_iter().map(Text::from));
 
     // Little helps against the loss of a service that every request needs. So the worst instances and zones get their turn apart from
     // those. An assumed machine or zone has the weaknesses of its instances, and needs no cures of its own.

@@ -5,7 +5,7 @@ use super::{Cure, Fault, Loss, Scope, Target, notes, objective};
 use crate::{Result, changes};
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Rate, Share, Span, Text};
 use faultlab_scenario::Document;
 use toml::Table;
 
@@ -54,7 +54,7 @@ pub struct Ranking {
     /// Only failovers and long crashes count for a verdict.
     pub events: Vec<Row>,
     /// What was not tried, and where the results say less than they seem to.
-    pub notes: Vec<String>,
+    pub notes: Vec<Text>,
     /// All zones and machines that were tried for the events, which show only the worst.
     pub(super) assumed_places: Vec<Row>,
     pub(super) experiment: Experiment,
@@ -121,7 +121,7 @@ impl Ranking {
         experiment: Experiment,
         rows: Vec<Row>,
         events: Vec<Row>,
-        of_runs: Vec<String>,
+        of_runs: Vec<Text>,
     ) -> Self {
         let endpoints = experiment.standards.0.values().filter(|standard| !standard.is_queue);
         let strictest = endpoints.min_by_key(|standard| (!standard.is_objective, standard.late_after));
@@ -148,7 +148,8 @@ impl Ranking {
             assumed_places: Vec::new(),
             experiment,
         };
-        ranking.notes = [of_runs, notes::of(&ranking), ranking.experiment.notes.clone()].concat();
+        ranking.notes =
+            [of_runs, notes::of(&ranking), ranking.experiment.notes.iter().map(Text::from).collect()].concat();
         ranking
     }
 

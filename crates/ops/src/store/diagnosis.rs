@@ -108,7 +108,7 @@ fn story(report: &RunReport, end: Time) -> Vec<Event> {
         while let Some(event) = sentences.next_if(|event| event.record <= record.id.0) {
             if event.weight != Weight::Harm {
                 let is_routine = event.weight == Weight::Routine;
-                lines.push(Event { time: record.time, text: event.text.clone(), is_fault: false, is_routine });
+                lines.push(Event { time: record.time, text: event.text.to_string(), is_fault: false, is_routine });
             }
         }
     }
@@ -123,7 +123,7 @@ fn servers(report: &RunReport, time: Time) -> BTreeMap<String, Vec<String>> {
         let Some((_, cells)) = row.states.iter().rfind(|(since, _)| *since <= time.as_nanos()) else { continue };
         let texts: Vec<&str> = cells.iter().map(|cell| cell.text.as_str()).collect();
         let text = if index == 0 { texts.join(", ") } else { format!("log [{}]", texts.join(",")) };
-        servers.entry(row.name.clone()).or_default().push(text);
+        servers.entry(row.name.to_string()).or_default().push(text);
     }
     servers
 }

@@ -2,7 +2,7 @@
 
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::ordered::OrderedSet;
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Span, Text, Time};
 use faultlab_core::sim::World;
 use faultlab_scenario::drawing::Step;
 
@@ -16,11 +16,11 @@ pub(crate) fn after_arrivals<P: Protocol>(world: &World<P>) -> Time {
 #[derive(Default)]
 pub(crate) struct Once {
     since: Option<Time>,
-    told: OrderedSet<String>,
+    told: OrderedSet<Text>,
 }
 
 impl Once {
-    pub(crate) fn key<P: Protocol>(&mut self, world: &World<P>, step: &mut Step, sentence: String) {
+    pub(crate) fn key<P: Protocol>(&mut self, world: &World<P>, step: &mut Step, sentence: Text) {
         if self.since != world.last_fault_change() {
             self.since = world.last_fault_change();
             self.told.clear();

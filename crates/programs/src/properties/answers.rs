@@ -186,7 +186,7 @@ impl Answers {
         if let Some(finding) = origins::unexplained(self.kind, history) {
             return findings.violated(&claim, finding + self.audience().aside(STRICTER));
         }
-        let mut headline = judgement.headline;
+        let mut headline = String::from(judgement.headline);
         if judgement.verdict == Verdict::Unknown {
             findings.unknown(claim.name, &headline);
         } else {

@@ -25,11 +25,11 @@ pub(super) fn failure(kind: Kind, history: &History, judgement: &Judgement, audi
         }
     }
     if audience != Audience::Maelstrom {
-        return judgement.headline.clone();
+        return judgement.headline.to_string();
     }
     match leniency(kind, history, judgement) {
         Some(note) => format!("{}{note}", judgement.headline.trim_end_matches('.')),
-        None => judgement.headline.clone(),
+        None => judgement.headline.to_string(),
     }
 }
 

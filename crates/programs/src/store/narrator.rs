@@ -36,7 +36,7 @@ impl Narrator<Msg> for Story {
         if self.told.is_empty() {
             // Rows keep the order in which they were first shown.
             for node in (0..self.cluster.servers.len() as u32).map(NodeId) {
-                [SERVERS, LOGS].into_iter().for_each(|table| step.show(table, &node.to_string(), Vec::new()));
+                [SERVERS, LOGS].into_iter().for_each(|table| step.show(table, node.to_string(), Vec::new()));
             }
         }
         for (node, new) in self.cluster.statuses() {
@@ -103,11 +103,11 @@ fn show(node: NodeId, status: &Status, is_down: bool, step: &mut Step) {
     let mut cells = vec![role, Cell::new(format!("term {}", status.term), Ink::Plain)];
     cells.extend(status.vote.map(|choice| Cell::new(format!("voted for {choice}"), Ink::Quiet)));
     cells.extend((status.commit > 0).then(|| Cell::new(format!("commit {}", status.commit), Ink::Quiet)));
-    step.show(SERVERS, &node.to_string(), cells);
+    step.show(SERVERS, node.to_string(), cells);
 
     let snapshot = (status.snapshot > 0).then(|| Cell::new(format!("snapshot {}", status.snapshot), Ink::Quiet));
     let entries = status.log.iter().enumerate().skip(status.snapshot).map(|(index, term)| {
         Cell::new(term.to_string(), if index < status.commit { Ink::Series(*term as usize) } else { Ink::Plain })
     });
-    step.show(LOGS, &node.to_string(), snapshot.into_iter().chain(entries).collect());
+    step.show(LOGS, node.to_string(), snapshot.into_iter().chain(entries).collect());
 }

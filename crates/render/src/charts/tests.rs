@@ -142,7 +142,7 @@ fn edges() -> Vec<Trace> {
     strange.operation(0, 77, 5, 9, Outcome::Failed);
     strange.role(3, 66, "leader");
     strange.add(2_000_000, None, RecordKind::FaultEnd { fault: 9 });
-    strange.add(3_000_000, None, RecordKind::Violation { property: "p".repeat(500), text: String::new() });
+    strange.add(3_000_000, None, RecordKind::Violation { property: "p".repeat(500), text: "".into() });
     let mut silent = Fabric::new("Only servers, and no operation", 3, 0, Span::from_secs(3_600));
     (0..3).for_each(|node| silent.role(0, node, "follower"));
     silent.gauge("never set", 0, &[]);

@@ -2,6 +2,7 @@
 
 use crate::graph::{BOX, Layout, Tone, caption};
 use faultlab_core::engine::Span;
+use faultlab_core::engine::text::templates;
 use faultlab_report::graph::{Call, CallGraph, CallNumbers, Numbers};
 use serde_json::{Value, json};
 
@@ -13,6 +14,8 @@ pub fn graph_data(graph: &CallGraph) -> Value {
     let causes =
         graph.causes.iter().map(|cause| json!({ "node": cause.service, "path": cause.path, "text": cause.text }));
     let faults = graph.faults.iter().map(|(text, during)| (text, during.from.as_nanos(), during.to.as_nanos()));
+    let captions =
+        (0..graph.nodes.len()).flat_map(|node| (0..graph.slices()).map(move |slice| caption(graph, node, slice)));
     json!({
         "size": [layout.width, layout.height],
         "box": BOX,
@@ -24,6 +27,7 @@ pub fn graph_data(graph: &CallGraph) -> Value {
         "calls": calls.collect::<Value>(),
         "causes": causes.collect::<Value>(),
         "faults": faults.collect::<Vec<_>>(),
+        "templates": templates(&Vec::from_iter(captions)),
     })
 }
 
@@ -47,7 +51,7 @@ fn node(graph: &CallGraph, place: usize, corner: (i32, i32)) -> Value {
         "kind": service.kind,
         "corner": corner,
         "tone": slices().map(|slice| Tone::of(graph, place, slice)).collect::<Vec<_>>(),
-        "caption": slices().map(|slice| caption(graph, place, slice)).collect::<Value>(),
+        "caption": slices().map(|slice| caption(graph, place, slice)).collect::<Vec<_>>(),
         "requests": series(&|numbers| numbers.requests),
         "retries": series(&|numbers| numbers.retries),
         "failed": series(&|numbers| numbers.errors.sum()),

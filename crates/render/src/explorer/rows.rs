@@ -239,10 +239,10 @@ impl Rows {
             }
             RecordKind::FaultBegin { text, groups, ends, .. } => {
                 let groups = groups.iter().map(|group| plain(group)).collect();
-                self.parts.push(Parts { text: text.clone(), groups, ends: plain(ends) });
+                self.parts.push(Parts { text: text.to_string(), groups, ends: plain(ends) });
             }
             RecordKind::Settle { text, core, .. } => {
-                self.parts.push(Parts { text: text.clone(), groups: vec![plain(core)], ends: Vec::new() });
+                self.parts.push(Parts { text: text.to_string(), groups: vec![plain(core)], ends: Vec::new() });
             }
             _ => {}
         }

@@ -4,8 +4,9 @@ mod layout;
 
 pub(crate) use layout::{BOX, Layout};
 
-use faultlab_core::engine::Share;
+use faultlab_core::engine::{Share, Text};
 use faultlab_core::sim::names::family;
+use faultlab_core::text;
 use faultlab_report::graph::{CallGraph, Effect, Health, Kind};
 use serde::Serialize;
 
@@ -37,21 +38,21 @@ impl Tone {
 }
 
 /// The few words below the name of a service.
-pub(crate) fn caption(graph: &CallGraph, node: usize, slice: usize) -> String {
+pub(crate) fn caption(graph: &CallGraph, node: usize, slice: usize) -> Text {
     let service = &graph.nodes[node];
     let numbers = &service.slices[slice];
     let failed = numbers.errors.sum();
     let percent = |share: Share| (share.as_ppm() + 5_000) / 10_000;
     let waiting = percent(numbers.occupied).saturating_sub(percent(numbers.busy));
     match service.health[slice] {
-        Health::Affected if failed > 0 => format!("{}% failed", (failed * 100 / numbers.ended()).max(1)),
-        Health::Healthy if failed > 0 => format!("{failed} failed"),
-        Health::Healthy if service.kind == Kind::Users => "no failures".to_owned(),
-        Health::Healthy if service.kind == Kind::Queue => format!("{} waiting", numbers.queue),
+        Health::Affected if failed > 0 => text!("{}% failed", (failed * 100 / numbers.ended()).max(1)),
+        Health::Healthy if failed > 0 => text!("{failed} failed"),
+        Health::Healthy if service.kind == Kind::Users => text!("no failures"),
+        Health::Healthy if service.kind == Kind::Queue => text!("{} waiting", numbers.queue),
         // Workers that wait for calls do no work, but they take no other request either.
-        Health::Healthy if waiting >= 50 => format!("{waiting}% wait for calls"),
-        Health::Healthy => format!("{}% busy", percent(numbers.busy)),
-        health => health.word().to_owned(),
+        Health::Healthy if waiting >= 50 => text!("{waiting}% wait for calls"),
+        Health::Healthy => text!("{}% busy", percent(numbers.busy)),
+        health => health.word().into(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Translations, from the gettext files that the site is translated with.
 
-use super::Message;
+use faultlab_core::engine::Text;
+use faultlab_core::engine::text::fill;
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
@@ -70,8 +71,6 @@ impl Entry {
 #[derive(Clone, Debug, Default)]
 pub struct Dictionary {
     texts: BTreeMap<String, String>,
-    /// The entries that have values, with their translations.
-    forms: Vec<(String, String)>,
 }
 
 /// Contexts of the site whose entries the command needs too.
@@ -81,10 +80,7 @@ impl Dictionary {
     /// Reads the texts of gettext files. An entry that is empty, fuzzy or only for the site is left out.
     pub fn read<'a>(files: impl IntoIterator<Item = &'a str>) -> Self {
         let entries = files.into_iter().flat_map(Entry::all).filter(|entry| SHARED.contains(&&*entry.context));
-        let (forms, texts): (Vec<_>, Vec<_>) = entries.partition(|entry| entry.english.contains("{0}"));
-        let text = |entry: Entry| (key(&entry.english), without_markup(&entry.translation));
-        let form = |entry: Entry| (without_markup(&entry.english), without_markup(&entry.translation));
-        Self { texts: texts.into_iter().map(text).collect(), forms: forms.into_iter().map(form).collect() }
+        entries.map(|entry| (entry.english, entry.translation)).collect()
     }
 
     pub(crate) fn get(&self, english: &str) -> Option<&str> {
@@ -99,80 +95,30 @@ impl Dictionary {
 
     /// A translated sentence, with these parts in the places of `{1}`, `{2}` and so on.
     pub fn fill(&self, text: &str, parts: &[&str]) -> String {
-        filled(&self.tr(text), |number| parts.get(number.checked_sub(1)?).copied())
+        fill(&self.tr(text), &[&[""], parts].concat())
     }
 
-    /// A message with its template and its values translated.
-    pub fn say(&self, message: &Message) -> String {
-        message.text(&|Message { template, .. }| {
-            let form = self.forms.iter().find(|(form, _)| form == template).map(|(_, translation)| &**translation);
-            form.or_else(|| self.get(template)).map(str::to_owned)
-        })
+    /// A text with its template and its values translated. Values between backticks are code, and stay.
+    pub fn say(&self, text: &Text) -> String {
+        let template = self.tr(text.template());
+        let value = |(index, value): (usize, &Text)| match template.contains(&format!("`{{{index}}}`")) {
+            true => value.to_string(),
+            false => self.say(value),
+        };
+        // Chinese has no space between sentences.
+        fill(&template, &Vec::from_iter(text.values().iter().enumerate().map(value))).replace("。 ", "。")
     }
 
     pub fn is_empty(&self) -> bool {
         self.texts.is_empty()
     }
-
-    /// Translates a text that a program has put together from sentences and values, by the forms with `{0}` that the site uses for the
-    /// same. A sentence without a translation stays as it is.
-    pub fn recognised(&self, text: &str) -> String {
-        if self.is_empty() {
-            return text.to_owned();
-        }
-        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        let sentences: Vec<&str> = text.split_inclusive(". ").collect();
-        let (mut out, mut done) = (String::new(), 0);
-        while done < sentences.len() {
-            // An entry may have several sentences, and the longest counts.
-            let found = |end: usize| Some((end, self.entry_or_form(sentences[done..end].concat().trim_end())?));
-            let found = (done + 1..=sentences.len()).rev().find_map(found);
-            let (end, translation) = found.unwrap_or_else(|| (done + 1, sentences[done].to_owned()));
-            out += &translation;
-            done = end;
-        }
-        out
-    }
-
-    /// Of several forms, that one counts which leaves the least of the text to its values.
-    fn entry_or_form(&self, text: &str) -> Option<String> {
-        if let Some(translation) = self.get(text) {
-            return Some(translation.to_owned());
-        }
-        let fitting = self.forms.iter().filter_map(|(form, translation)| Some((values_in(form, text)?, translation)));
-        let within_sentences = fitting.filter(|(values, _)| values.iter().all(|it| *it != text && !it.contains(". ")));
-        let (values, translation) = within_sentences.min_by_key(|(values, _)| values.concat().len())?;
-        let is_code = |number: usize| translation.contains(&format!("`{{{number}}}`"));
-        let value =
-            |(number, value): (usize, &str)| if is_code(number) { value.to_owned() } else { self.recognised(value) };
-        let values: Vec<String> = values.into_iter().enumerate().map(value).collect();
-        Some(filled(translation, |number| values.get(number).map(String::as_str)))
-    }
 }
 
-/// A form with a value in the place of each number in braces.
-pub(super) fn filled<'a>(form: &str, value: impl Fn(usize) -> Option<&'a str>) -> String {
-    let fill = |piece: &str| {
-        let (number, rest) = piece.split_once('}')?;
-        Some(format!("{}{rest}", value(number.parse().ok()?)?))
-    };
-    let mut pieces = form.split('{');
-    let first = pieces.next().unwrap_or_default().to_owned();
-    pieces.fold(first, |out, piece| out + &fill(piece).unwrap_or_else(|| format!("{{{piece}")))
-}
-
-/// What a text has where its form has `{0}`, `{1}` and so on, in this order.
-fn values_in<'a>(form: &str, text: &'a str) -> Option<Vec<&'a str>> {
-    let (first, mut form) = form.split_once("{0}")?;
-    let mut rest = text.strip_prefix(first)?;
-    let mut values = Vec::new();
-    while let Some((words, later)) = form.split_once(&format!("{{{}}}", values.len() + 1)) {
-        let (value, after) = rest.split_once(words)?;
-        values.push(value);
-        (form, rest) = (later, after);
+impl FromIterator<(String, String)> for Dictionary {
+    fn from_iter<I: IntoIterator<Item = (String, String)>>(entries: I) -> Self {
+        let entry = |(english, translation): (String, String)| (key(&english), without_markup(&translation));
+        Self { texts: entries.into_iter().map(entry).collect() }
     }
-    values.push(rest.strip_suffix(form)?);
-    Some(values)
 }
 
 /// The string after a keyword. Editors may continue it on further lines.
@@ -209,7 +155,8 @@ pub fn without_links(mut text: String) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Dictionary, Message};
+    use super::Dictionary;
+    use faultlab_core::text;
 
     const FILE: &str = r#"msgid "It **opens**, see [retries](1)."
 msgstr ""
@@ -242,20 +189,9 @@ msgstr "{2} 题中答对 {1} 题。"
     }
 
     #[test]
-    fn a_message_is_translated_by_its_template_whatever_its_values_say() {
-        let votes = Message::new("{0} gets {1} votes.", [Message::value("a gets b. {1}"), Message::value(3)]);
-        assert_eq!(votes.to_string(), "a gets b. {1} gets 3 votes.");
-        let nested = Message::new("({0})", [votes]);
+    fn a_text_is_translated_by_its_template_whatever_its_values_say() {
+        let votes = text!("{} gets {} votes.", "a gets b. {1}", 3);
+        let nested = text!("({votes})");
         assert_eq!(Dictionary::read([FILE]).say(&nested), "(a gets b. {1} 得到 3 票。)");
-    }
-
-    #[test]
-    fn sentences_are_translated_one_by_one_by_the_form_that_fits_best() {
-        let text = "n1 gets 3 votes. It opens, see retries. No entry. n2 gets [1, 2]";
-        assert_eq!(
-            Dictionary::read([FILE]).recognised(text),
-            "n1 得到 3 票。它会打开，参见重试。No entry. n2 得到 [1, 2]"
-        );
-        assert_eq!(Dictionary::default().recognised(text), text);
     }
 }

@@ -1,13 +1,11 @@
 //! Text for a terminal: in the reader's language, and in lines that fit.
 
 mod dictionary;
-mod message;
 mod style;
 
 pub(crate) use dictionary::Entry;
 pub use dictionary::{Dictionary, Locale, without_links};
 pub use faultlab_report::lines::broken;
-pub use message::Message;
 pub use style::{BAD, BOLD, DIM, DOUBTFUL, END, GOOD, Style, columns, is_mark, styled};
 
 /// A name or a title on one line.

@@ -5,7 +5,7 @@
 use super::Ink;
 use faultlab_check::violation::named;
 use faultlab_core::engine::trace::RecordId;
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Text, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ pub struct Narration {
     entries: usize,
     /// What is wrong with each node at present.
     #[serde(skip)]
-    unwell: BTreeMap<NodeId, String>,
+    unwell: BTreeMap<NodeId, Text>,
 }
 
 /// Things of one kind, such as accounts, with a row for each.
@@ -52,7 +52,7 @@ pub struct Table {
 #[non_exhaustive]
 pub struct Row {
     /// What it is called.
-    pub name: String,
+    pub name: Text,
     /// Its cells from each of these times on. While it has none, it is not shown.
     pub states: Vec<(u64, Vec<Cell>)>,
 }
@@ -62,7 +62,7 @@ pub struct Row {
 #[non_exhaustive]
 pub struct Cell {
     /// What is written in it.
-    pub text: String,
+    pub text: Text,
     /// Its colour.
     pub ink: Ink,
     /// When it runs out, in nanoseconds of the run.
@@ -72,7 +72,7 @@ pub struct Cell {
 
 impl Cell {
     /// A cell that lasts until its row changes.
-    pub fn new(text: impl Into<String>, ink: Ink) -> Self {
+    pub fn new(text: impl Into<Text>, ink: Ink) -> Self {
         Self { text: text.into(), ink, expires: None }
     }
 
@@ -89,7 +89,7 @@ pub struct Event {
     /// The last record of the step.
     pub record: u64,
     /// One or two whole sentences.
-    pub text: String,
+    pub text: Text,
     /// How much it matters.
     pub weight: Weight,
 }
@@ -116,7 +116,7 @@ pub struct Trouble {
     /// The number of the node.
     pub node: u32,
     /// What is wrong with it, in a few words; empty if it is well again.
-    pub text: String,
+    pub text: Text,
 }
 
 impl Table {
@@ -145,11 +145,21 @@ impl Narration {
         Some(Step { narration: self, time: time.as_nanos(), record })
     }
 
+    /// The names of its rows, its cells and its sentences.
+    pub fn texts(&self) -> impl Iterator<Item = &Text> {
+        let rows = || self.tables.iter().flat_map(|table| &table.rows);
+        let cells = rows().flat_map(|row| &row.states).flat_map(|(_, cells)| cells);
+        (rows().map(|row| &row.name))
+            .chain(cells.map(|cell| &cell.text))
+            .chain(self.events.iter().map(|event| &event.text))
+            .chain(self.troubles.iter().map(|trouble| &trouble.text))
+    }
+
     /// Gives nodes their names in all texts: `#3` becomes `n4`.
     pub fn name_nodes(&mut self, name: &dyn Fn(NodeId) -> Option<String>) {
-        let rename = |text: &mut String| {
+        let rename = |text: &mut Text| {
             if text.contains('#') {
-                *text = named(text, name);
+                *text = text.map_values(&|value| named(value, name));
             }
         };
         for row in self.tables.iter_mut().flat_map(|table| &mut table.rows) {
@@ -171,7 +181,11 @@ pub struct Step<'n> {
 
 impl Step<'_> {
     /// From now on a row has these cells; without any it is hidden. Showing the same cells again adds nothing.
-    pub fn show(&mut self, title: &'static str, row: &str, mut cells: Vec<Cell>) {
+    pub fn show(&mut self, title: &'static str, row: impl Into<Text>, cells: Vec<Cell>) {
+        self.show_row(title, row.into(), cells);
+    }
+
+    fn show_row(&mut self, title: &'static str, row: Text, mut cells: Vec<Cell>) {
         if cells.len() > MOST_CELLS {
             let more = cells.split_off(MOST_CELLS - 1);
             let ink = if more.iter().any(|cell| cell.ink == Ink::Wrong) { Ink::Wrong } else { Ink::Quiet };
@@ -183,11 +197,12 @@ impl Step<'_> {
             tables.len() - 1
         });
         let Table { rows, places, .. } = &mut tables[place];
-        if !places.contains_key(row) {
-            places.insert(row.to_owned(), rows.len());
-            rows.push(Row { name: row.to_owned(), states: Vec::new() });
+        let index = places.get(row.as_str()).copied().unwrap_or(rows.len());
+        if index == rows.len() {
+            places.insert(row.to_string(), index);
+            rows.push(Row { name: row, states: Vec::new() });
         }
-        let states = &mut rows[places[row]].states;
+        let states = &mut rows[index].states;
         if states.last().map_or(&[][..], |(_, last)| last) != cells {
             *entries += cells.len().max(1);
             states.push((self.time, cells));
@@ -195,33 +210,33 @@ impl Step<'_> {
     }
 
     /// Tells something that happens all the time in a healthy system.
-    pub fn routine(&mut self, sentence: impl Into<String>) {
+    pub fn routine(&mut self, sentence: impl Into<Text>) {
         self.tell(Weight::Routine, sentence.into());
     }
 
     /// Tells a part of a failure or of a recovery.
-    pub fn key(&mut self, sentence: impl Into<String>) {
+    pub fn key(&mut self, sentence: impl Into<Text>) {
         self.tell(Weight::Key, sentence.into());
     }
 
     /// Tells of damage.
-    pub fn harm(&mut self, sentence: impl Into<String>) {
+    pub fn harm(&mut self, sentence: impl Into<Text>) {
         self.tell(Weight::Harm, sentence.into());
     }
 
-    fn tell(&mut self, weight: Weight, text: String) {
+    fn tell(&mut self, weight: Weight, text: Text) {
         self.narration.entries += 1;
         self.narration.events.push(Event { record: self.record, text, weight });
     }
 
     /// From now on a node is drawn as unwell, with these words; with `None` no longer. Saying the same again adds nothing.
-    pub fn trouble(&mut self, node: NodeId, text: Option<&str>) {
-        let text = text.unwrap_or_default();
+    pub fn trouble(&mut self, node: NodeId, text: Option<impl Into<Text>>) {
+        let text = text.map(Into::into).unwrap_or_default();
         let known = self.narration.unwell.entry(node).or_default();
-        if known != text {
-            text.clone_into(known);
+        if *known != text {
+            known.clone_from(&text);
             self.narration.entries += 1;
-            self.narration.troubles.push(Trouble { since: self.time, node: node.0, text: text.to_owned() });
+            self.narration.troubles.push(Trouble { since: self.time, node: node.0, text });
         }
     }
 }

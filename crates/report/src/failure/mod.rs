@@ -78,7 +78,7 @@ impl Failure {
         Self {
             property: claim.name,
             claim: claim.claim,
-            seen: violation.text.clone(),
+            seen: violation.text.to_string(),
             notation: "",
             when: violation.time,
             event: event.map(|(moment, _)| tell(moment.record)),

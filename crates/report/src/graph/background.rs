@@ -3,6 +3,8 @@
 use super::health::awaited;
 use super::paths::widest_path;
 use super::{Call, CallGraph, CallNumbers, Health, Kind, USERS};
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 use std::ops::Range;
 
 /// Whether a node begins its requests by itself.
@@ -46,10 +48,12 @@ fn path_to(graph: &CallGraph, node: usize) -> Vec<usize> {
 }
 
 /// What failed along such a path, in words.
-pub(super) fn in_words(graph: &CallGraph, path: &[usize]) -> String {
+pub(super) fn in_words(graph: &CallGraph, path: &[usize]) -> Text {
     // The service itself may be a queue, to which a job sends.
     let queue = path[..path.len() - 1].iter().rposition(|node| graph.nodes[*node].kind == Kind::Queue);
-    let what = if queue.is_some() { "deliveries of messages" } else { "requests of a batch job" };
     let names: Vec<&str> = path[queue.unwrap_or(1)..].iter().map(|node| graph.nodes[*node].name.as_str()).collect();
-    format!("so {what} failed along {}", names.join(" → "))
+    match queue {
+        Some(_) => text!("so deliveries of messages failed along {}", names.join(" → ")),
+        None => text!("so requests of a batch job failed along {}", names.join(" → ")),
+    }
 }

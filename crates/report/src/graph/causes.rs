@@ -7,8 +7,8 @@ use super::health::mostly;
 use super::numbers::lower_quartile;
 use super::paths::{failing_path, if_awaited, slowest_path, through_failing_caller, widest_path};
 use super::{Call, CallGraph, CallNumbers, Health, Kind, Numbers, USERS, background, blocking, sentence, times};
-use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::{Span, Text};
 use std::cmp::Reverse;
 use std::ops::Range;
 
@@ -36,7 +36,7 @@ pub struct Cause {
     /// effect, that comes right after the users.
     pub path: Vec<usize>,
     /// All of this in a sentence.
-    pub text: String,
+    pub text: Text,
 }
 
 /// One trouble of a service.
@@ -343,6 +343,6 @@ fn cause(service: usize, slices: &[Numbers], episodes: &[Episode]) -> Option<(u6
             }
         }
     }
-    let cause = Cause { service, phases, effect: worst.effect, path: worst.path.clone(), text: String::new() };
+    let cause = Cause { service, phases, effect: worst.effect, path: worst.path.clone(), text: Text::default() };
     Some((episodes.iter().map(|episode| episode.failed).sum(), cause))
 }

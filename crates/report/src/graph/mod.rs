@@ -26,7 +26,7 @@ pub use summary::GraphSummary;
 
 use crate::timeline::Interval;
 use faultlab_core::engine::ordered::Sorting;
-use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::engine::{NodeId, Share, Span, Text, Time};
 use std::cmp::Reverse;
 use std::ops::Range;
 
@@ -44,7 +44,7 @@ pub struct CallGraph {
     /// The calls, in the order of their callers.
     pub calls: Vec<Call>,
     /// The faults that began: what each did, and when.
-    pub faults: Vec<(String, Interval)>,
+    pub faults: Vec<(Text, Interval)>,
     /// What went wrong, the worst first. A healthy run has none.
     pub causes: Vec<Cause>,
     /// What control runs have shown, if any have checked the causes.
@@ -162,7 +162,7 @@ impl CallGraph {
         end: Time,
         nodes: Vec<Service>,
         calls: Vec<Call>,
-        faults: Vec<(String, Interval)>,
+        faults: Vec<(Text, Interval)>,
         targets: Vec<FaultTarget>,
     ) -> Self {
         let mut graph = Self { slice, end, nodes, calls, faults, causes: Vec::new(), controls: None, targets };

@@ -5,8 +5,9 @@
 
 use super::numbers::lower_quartile;
 use super::{CallGraph, Health, Numbers, Service};
-use faultlab_core::engine::Span;
 use faultlab_core::engine::printable::count;
+use faultlab_core::engine::{Span, Text};
+use faultlab_core::text;
 use std::ops::Range;
 
 /// By how many slices the signs of one trouble may lie apart at a caller and at what it calls.
@@ -71,7 +72,7 @@ pub(super) fn locate(graph: &mut CallGraph) {
 }
 
 /// What else suffered from the network during the trouble of a service, in words.
-pub(super) fn extent(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<String> {
+pub(super) fn extent(graph: &CallGraph, service: usize, slices: &Range<usize>) -> Option<Text> {
     let is_delayed = |node: &usize| {
         let node = &graph.nodes[*node];
         Threshold::of(node).is_exceeded_by_all(&Numbers::over(&node.slices[slices.clone()]))
@@ -79,8 +80,8 @@ pub(super) fn extent(graph: &CallGraph, service: usize, slices: &Range<usize>) -
     let others: Vec<usize> = (0..graph.nodes.len()).filter(|node| *node != service).filter(is_delayed).collect();
     let is_callee = |node: &usize| graph.calls.iter().any(|call| (call.from, call.to) == (service, *node));
     if !others.iter().all(is_callee) {
-        return Some(format!("as did {}", count(others.len() as u64, "other service")));
+        return Some(text!("as did {}", count(others.len() as u64, "other service")));
     }
     let names: Vec<&str> = others.iter().map(|node| graph.nodes[*node].name.as_str()).collect();
-    (!names.is_empty()).then(|| format!("also on its calls to {}", names.join(", ")))
+    (!names.is_empty()).then(|| text!("also on its calls to {}", names.join(", ")))
 }

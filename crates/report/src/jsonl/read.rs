@@ -353,11 +353,16 @@ impl Names {
             Event::Sync { writes } => RecordKind::Sync { writes },
             Event::Role { role } => RecordKind::Role { role: self.keep(role) },
             Event::Note { name, amount } => RecordKind::Note { name: self.keep(name), amount },
-            Event::FaultBegin { fault, text, groups, ends } => {
-                RecordKind::FaultBegin { fault, text, groups: self.groups(&groups)?, ends: self.list(&ends)? }
-            }
+            Event::FaultBegin { fault, text, groups, ends } => RecordKind::FaultBegin {
+                fault,
+                text: text.into(),
+                groups: self.groups(&groups)?,
+                ends: self.list(&ends)?,
+            },
             Event::FaultEnd { fault } => RecordKind::FaultEnd { fault },
-            Event::Settle { text, groups } => RecordKind::Settle { text, core: self.groups(&groups)?.concat() },
+            Event::Settle { text, groups } => {
+                RecordKind::Settle { text: text.into(), core: self.groups(&groups)?.concat() }
+            }
             Event::Crash { lost_writes } => RecordKind::Crash { lost_writes },
             Event::Pause => RecordKind::Pause,
             Event::Resume => RecordKind::Resume,
@@ -372,7 +377,7 @@ impl Names {
                 }
             }
             Event::Panic { text } => RecordKind::Panic { text },
-            Event::Violation { property, text } => RecordKind::Violation { property, text },
+            Event::Violation { property, text } => RecordKind::Violation { property, text: text.into() },
         })
     }
 }

@@ -27,7 +27,7 @@ use class::Class;
 use faultlab_check::Monitor;
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share, Span, network};
+use faultlab_core::engine::{NodeId, Share, Span, Text, network};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_report::drawing::Drawing;
 use faultlab_report::graph::CallGraph;
@@ -198,6 +198,11 @@ pub trait Pattern: Sync + Send + 'static {
     /// have. Looked at when a scenario asks for settling, besides the operations that are still open.
     fn unsettled(_world: &World<Self::Protocol>, _core: &[NodeId]) -> Vec<(NodeId, String)> {
         Vec::new()
+    }
+
+    /// The same for a pattern whose texts are translated.
+    fn unsettled_texts(world: &World<Self::Protocol>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
+        Self::unsettled(world, core).into_iter().map(|(node, text)| (node, text.into())).collect()
     }
 
     /// The pattern's properties.

@@ -7,6 +7,7 @@ use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::{Action, Fault};
 use faultlab_core::sim::node_fault::NodeFault;
+use faultlab_core::text;
 use faultlab_report::drawing::{Drawing, Narration, Step};
 
 /// Follows a run, and says in the pattern's own words what its state is and what happens. The run explorer and the playground show that
@@ -92,7 +93,7 @@ impl Stalls {
 
     /// Tells of it the first time, and again whenever the narrator has said something that may sound as if a message had left.
     fn tell(&mut self, (fault, node): (usize, NodeId), has_narrator_spoken: bool, step: &mut Step) {
-        let sentence = format!("The disk of {node} is stalled, so what it sends after a write cannot leave yet.");
+        let sentence = text!("The disk of {node} is stalled, so what it sends after a write cannot leave yet.");
         if !self.told.contains(&(fault, node)) {
             self.told.push((fault, node));
             step.key(sentence);

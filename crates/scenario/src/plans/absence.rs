@@ -15,7 +15,7 @@ use crate::running::expectations::Status;
 use crate::running::run::{self, RunOptions, RunReport};
 use crate::running::weak::{self, WeakSetting};
 use faultlab_check::{Judged, PROGRESS, PropertyStatus, intern};
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Span, Text, Time};
 use faultlab_core::sim::End;
 use faultlab_experiment::minimal;
 use std::sync::Arc;
@@ -134,7 +134,7 @@ impl Search<'_> {
         let changed = own.iter().filter(|(key, value)| config.get(*key) != Some(value));
         let keys: Vec<&str> = changed.map(|(key, _)| key.as_str()).collect();
         let setting = weak::written(&keys, &self.original.file, &*self.original.settings);
-        let cure = cured.changes(&*self.original.settings).join(", ");
+        let cure = Text::join(cured.changes(&*self.original.settings), ", ");
         let reason = match self.property == PROGRESS.name {
             true => "with that, no operation completes in time after the faults",
             false => "with that, this run never gets so far",
@@ -167,7 +167,7 @@ impl Search<'_> {
             let report = replay(&longer, self.report.seed);
             if self.is_cured(&report) {
                 let [setting, cure] = [self.report.duration, length].map(|length| format!("duration = \"{length}\""));
-                return Some(self.blame(&longer, setting, "the run ends too early", &cure));
+                return Some(self.blame(&longer, setting.into(), "the run ends too early", &cure));
             }
             if report.end != End::Finished {
                 return None;
@@ -177,7 +177,7 @@ impl Search<'_> {
     }
 
     /// A setting, with all that never happened and does in a replay with its cure.
-    fn blame(&self, cured: &Cured, setting: String, reason: &'static str, cure: &str) -> WeakSetting {
+    fn blame(&self, cured: &Cured, setting: Text, reason: &'static str, cure: &str) -> WeakSetting {
         let replay = replay(cured, self.report.seed);
         let gives_up = absent(self.report).filter(|name| has_happened(&replay, name)).collect();
         let weak = WeakSetting { setting, gives_up, reason, cure: intern(cure), replay: None };
@@ -185,7 +185,7 @@ impl Search<'_> {
         let mut replay = Replay::from_report(&replay);
         // What has happened stays so, however early the replay was stopped.
         replay.judged_until = Time::MAX;
-        WeakSetting { replay: Some(replay.sentence(&weak, &[cure.to_owned()], &violated)), ..weak }
+        WeakSetting { replay: Some(replay.sentence(&weak, &cure.into(), &violated)), ..weak }
     }
 }
 

@@ -15,8 +15,9 @@ use crate::running::configured::AnyConfigured;
 use crate::running::run::RunReport;
 use crate::running::weak::{self, Assumption, WeakSetting, Weakness};
 use faultlab_check::intern;
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Span, Text, Time};
 use faultlab_core::sim::End;
+use faultlab_core::text;
 use std::sync::Arc;
 
 pub(super) type Suspect = (WeakSetting, Weakness);
@@ -76,24 +77,21 @@ fn weak_settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &Ru
         let mut weak = suspect.0.clone();
         let tried = can_replay.then(|| replays.best_cure(&original, suspect, &blamed)).flatten();
         weak.replay = Some(match tried {
-            None => "No replay has tried this cure.".into(),
+            None => text!("No replay has tried this cure."),
             Some(tried) => {
                 let broken = replays.of(&tried).broken_anew(&violated).join(", ");
-                let changes = |cured: &Cured| cured.changes(&**settings);
+                let changes = |cured: &Cured| Text::join(cured.changes(&**settings), ", ");
                 match replays.made_safe(tried.clone(), &violated) {
                     Some(cured) => {
                         if !broken.is_empty() {
-                            weak.cure = intern(&changes(&cured).join(", "));
+                            weak.cure = intern(&changes(&cured));
                         }
                         let shown = replays.of(&cured).sentence(&weak, &changes(&cured), &violated);
-                        Vec::from_iter([shown].into_iter().chain(replays.price(&original, &cured))).join(" ")
+                        Text::join([shown].into_iter().chain(replays.price(&original, &cured)), " ")
                     }
                     None => {
                         weak.cure = "";
-                        format!(
-                            "No safe cure was found: a replay with {} violates {broken}.",
-                            changes(&tried).join(", ")
-                        )
+                        text!("No safe cure was found: a replay with {} violates {broken}.", changes(&tried))
                     }
                 }
             }

@@ -10,6 +10,7 @@ use crate::running::configured::AnyConfigured;
 use crate::running::run::{self, RunOptions};
 use crate::running::weak::{self, MOST_NAMED, Named, WeakSetting};
 use faultlab_check::intern;
+use faultlab_core::engine::Text;
 use toml::{Table, Value};
 
 pub(super) fn left_out(original: &Cured, weak: WeakSetting, tradeoff: Tradeoff) -> WeakSetting {
@@ -17,7 +18,7 @@ pub(super) fn left_out(original: &Cured, weak: WeakSetting, tradeoff: Tradeoff) 
     let named = Vec::from_iter(tradeoff.keys.iter().flat_map(|key| weak::values(&config, key)));
     let is_one_setting = named.windows(2).all(|pair| pair[0].path.last() == pair[1].path.last());
     let listed = Vec::from_iter(named.iter().map(Named::to_string)).join(", ");
-    if !(2..=MOST_NAMED).contains(&named.len()) || !is_one_setting || listed != weak.setting {
+    if !(2..=MOST_NAMED).contains(&named.len()) || !is_one_setting || weak.setting != listed {
         return weak;
     }
     let digest =
@@ -41,9 +42,9 @@ pub(super) fn left_out(original: &Cured, weak: WeakSetting, tradeoff: Tradeoff) 
         })
     };
     WeakSetting {
-        setting: Vec::from_iter(guilty.iter().map(|one| one.to_string())).join(", "),
+        setting: Text::join(guilty.iter().map(|one| one.to_string()), ", "),
         cure: intern(&without(weak.cure)),
-        replay: weak.replay.as_deref().map(without),
+        replay: weak.replay.as_ref().map(|replay| replay.map_values(&without)),
         ..weak
     }
 }

@@ -7,7 +7,8 @@ use crate::pattern::tradeoff::Tradeoff;
 use crate::running::configured::AnyConfigured;
 use crate::running::weak::{self, Assumption, Weakness};
 use crate::tables::machines::OnCrashSetting;
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Span, Text, Time};
+use faultlab_core::text;
 use std::sync::Arc;
 use toml::{Table, Value};
 
@@ -75,10 +76,10 @@ impl Cured {
     }
 
     /// How it differs from a scenario with these settings: `r = 2`, `no join`, `right clocks`.
-    pub(super) fn changes(&self, before: &dyn AnyConfigured) -> Vec<String> {
+    pub(super) fn changes(&self, before: &dyn AnyConfigured) -> Vec<Text> {
         let mut changes = Vec::new();
         differences("", &config(before), &config(&*self.settings), &mut changes);
-        changes.extend(self.outside.iter().map(|change| (*change).to_owned()));
+        changes.extend(self.outside.iter().map(|change| Text::from(*change)));
         changes
     }
 
@@ -183,7 +184,7 @@ fn with_calls_changed(value: Value, changes: &Table) -> Value {
 }
 
 /// Lists the keys whose values differ, as `--set` names them.
-fn differences(prefix: &str, before: &Table, after: &Table, found: &mut Vec<String>) {
+fn differences(prefix: &str, before: &Table, after: &Table, found: &mut Vec<Text>) {
     let numbered =
         |list: &[Value]| list.iter().enumerate().map(|(at, entry)| (at.to_string(), entry.clone())).collect();
     for (key, new) in after.iter().filter(|(key, new)| before.get(*key) != Some(new)) {
@@ -195,10 +196,12 @@ fn differences(prefix: &str, before: &Table, after: &Table, found: &mut Vec<Stri
             {
                 differences(&inner, &numbered(old), &numbered(new), found);
             }
-            _ => found.push(format!("{prefix}{key} = {new}")),
+            _ => found.push(format!("{prefix}{key} = {new}").into()),
         }
     }
-    found.extend(before.keys().filter(|key| !after.contains_key(*key)).map(|key| format!("no {prefix}{key}")));
+    found.extend(
+        before.keys().filter(|key| !after.contains_key(*key)).map(|key| text!("no {}", format!("{prefix}{key}"))),
+    );
 }
 
 /// Moves faults beyond the end. They stay in the list, so that the others keep their numbers, and with them their random targets.

@@ -6,8 +6,9 @@ use super::trial::{self, Replay, Violation};
 use crate::running::configured::AnyConfigured;
 use crate::running::run::RunReport;
 use crate::running::weak::{self, WeakSetting};
-use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{Text, Time};
+use faultlab_core::text;
 use faultlab_experiment::{Count, Test};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -31,7 +32,7 @@ enum Evidence {
 /// What tells replays apart.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
-    changes: Vec<String>,
+    changes: Vec<Text>,
     removed_faults: usize,
     seed: u64,
     events: u64,
@@ -155,7 +156,7 @@ impl<'r> Replays<'r> {
     }
 
     /// What other settings cost while nothing goes wrong, if more operations fail with them.
-    pub(super) fn price(&mut self, original: &Cured, cured: &Cured) -> Option<String> {
+    pub(super) fn price(&mut self, original: &Cured, cured: &Cured) -> Option<Text> {
         if cured.changes(&*original.settings).len() == cured.outside.len() {
             return None;
         }
@@ -164,7 +165,7 @@ impl<'r> Replays<'r> {
         let after = self.of(&cured.without_faults()).operations;
         (before.all > 0 && Test::NOTABLE.is_worse(after, before)).then(|| {
             let [now, then] = [after, before].map(|Count { all, bad }| (bad * 100 + all / 2) / all);
-            format!("It has a price: even without faults, {now}% of the operations fail, instead of {then}%.")
+            text!("It has a price: even without faults, {now}% of the operations fail, instead of {then}%.")
         })
     }
 

@@ -6,9 +6,10 @@ use crate::running::expectations::Status;
 use crate::running::run::{self, RunOptions, RunReport};
 use crate::running::weak::WeakSetting;
 use faultlab_check::PropertyStatus;
-use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::Sorting;
+use faultlab_core::engine::{Text, Time};
 use faultlab_core::sim::End;
+use faultlab_core::text;
 use faultlab_experiment::Count;
 
 /// A property, and when it was violated.
@@ -73,28 +74,24 @@ impl Replay {
     }
 
     /// What it says about a cure that breaks no guarantee. `violated` has all properties that the original run has violated.
-    pub(super) fn sentence(&self, weak: &WeakSetting, changes: &[String], violated: &[&str]) -> String {
-        let changes = changes.join(", ");
-        let replay = match weak.cure.split(';').next() == Some(&changes) {
-            true => "A replay with this cure".to_owned(),
-            false => format!("A replay with {changes}"),
-        };
+    pub(super) fn sentence(&self, weak: &WeakSetting, changes: &Text, violated: &[&str]) -> Text {
+        let is_its_cure = weak.cure.split(';').next() == Some(changes);
+        let cure = if is_its_cure { text!("this cure") } else { changes.clone() };
         let in_replay = self.violations.iter().map(|(property, _)| *property);
         let left: Vec<_> = in_replay.clone().filter(|property| weak.explains(property)).collect();
         let unreached: Vec<_> = in_replay.filter(|property| !violated.contains(property)).collect();
         let untested: Vec<_> =
             self.untested.iter().map(|(name, _)| *name).filter(|property| weak.explains(property)).collect();
-        let shown = if !left.is_empty() {
-            format!("still violates {}, so that is not enough", left.join(", "))
+        if !left.is_empty() {
+            text!("A replay with {cure} still violates {}, so that is not enough.", left.join(", "))
         } else if self.judged_until < Time::MAX {
-            "has no such violation as far as it gets before its limit of events".into()
+            text!("A replay with {cure} has no such violation as far as it gets before its limit of events.")
         } else if !unreached.is_empty() {
-            format!("has no such violation, but does not get as far as {}", unreached.join(", "))
+            text!("A replay with {cure} has no such violation, but does not get as far as {}.", unreached.join(", "))
         } else if !untested.is_empty() {
-            format!("has no such violation, but does not put {} to the test", untested.join(", "))
+            text!("A replay with {cure} has no such violation, but does not put {} to the test.", untested.join(", "))
         } else {
-            "has no such violation".into()
-        };
-        format!("{replay} {shown}.")
+            text!("A replay with {cure} has no such violation.")
+        }
     }
 }

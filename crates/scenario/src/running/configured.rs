@@ -151,7 +151,7 @@ impl<P: Pattern> Configured<P> {
     fn monitors(&self, run: &Blueprint) -> Vec<Box<dyn Monitor<P::Protocol>>> {
         let mut monitors = P::monitors(&self.config, &self.load);
         self.added.add_monitors(&mut monitors);
-        simulation::add_monitors(run, &mut monitors, P::unsettled);
+        simulation::add_monitors(run, &mut monitors, P::unsettled_texts);
         monitors
     }
 }
@@ -256,7 +256,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
             }
         }
         let monitors = Box::new(|| self.monitors(run));
-        Box::new(Typed { world, monitors, ceilings, unsettled: P::unsettled })
+        Box::new(Typed { world, monitors, ceilings, unsettled: P::unsettled_texts })
     }
 
     fn has_environment(&self, run: &Blueprint) -> bool {

@@ -6,6 +6,7 @@ use super::simulation::{Keep, Ran};
 use crate::file::Scenario;
 use faultlab_check::{Judged, Kind, PropertyStatus};
 use faultlab_core::sim::fault::{Action, Targets};
+use faultlab_core::text;
 
 /// A system that is at its limit may end badly whatever happens to it. So an unexpected failure to recover is unknown if the monitor
 /// doubts the control run too.
@@ -31,7 +32,7 @@ pub(super) fn doubt_recovery(file: &Scenario, settings: &dyn AnyConfigured, run:
     for (name, why) in control.observations.unknown {
         if let Some(judged) = ran.judged.iter_mut().find(|judged| judged.claim.name == name && is_suspect(judged)) {
             judged.standing = PropertyStatus::Unknown;
-            ran.observations.unknown.push((name, format!("a control run without the faults is undecided: {why}")));
+            ran.observations.unknown.push((name, text!("a control run without the faults is undecided: {why}")));
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::file::Scenario;
 use faultlab_check::{Judged, Property, PropertyStatus};
 use faultlab_core::engine::Span;
 use faultlab_core::sim::End;
+use faultlab_core::text;
 
 /// A run has this property only if it is in doubt.
 pub const NO_HANG: Property = Property::always(
@@ -37,7 +38,7 @@ pub(super) fn doubt_waiting(file: &Scenario, settings: &dyn AnyConfigured, seed:
     let (open, bins) = (stats.open(), stats.series.bins());
     let has_halted = bins[bins.len() * 9 / 10..].iter().all(|bin| bin.latency.count() + bin.failed + bin.unknown == 0);
     if open > 0 && has_halted {
-        let why = format!("operations that are still open if the run goes on for {overtime}: {open}");
+        let why = text!("operations that are still open if the run goes on for {overtime}: {open}");
         ran.observations.unknown.push((NO_HANG.name, why));
         ran.judged.push(Judged { claim: NO_HANG, standing: PropertyStatus::Unknown });
     }

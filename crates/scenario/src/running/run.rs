@@ -17,8 +17,9 @@ use crate::pattern::gauge::GaugeReport;
 use faultlab_check::{Judged, Observations, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
-use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::engine::{NodeId, Share, Span, Text, Time};
 use faultlab_core::sim::{End, Stats};
+use faultlab_core::text;
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::failure::Failure;
@@ -171,7 +172,7 @@ fn report(file: &Scenario, settings: &dyn AnyConfigured, about: &About, run: &Bl
     }
     for judged in ran.judged.iter_mut().filter(|_| about.writes_node_ids) {
         if let PropertyStatus::Broken(violation) = &mut judged.standing {
-            violation.text = with_names(&violation.text, &run.nodes);
+            violation.text = violation.text.map_values(&|value| with_names(value, &run.nodes));
         }
     }
     if let Some(kept) = &mut ran.kept {
@@ -293,12 +294,25 @@ impl RunReport {
         self.stats.availability().filter(|_| self.end == End::Finished)
     }
 
+    /// All that it says in words, for a page that translates it.
+    pub fn texts(&self) -> impl Iterator<Item = &Text> {
+        let seen = self.properties.iter().filter_map(|property| match &property.judged.standing {
+            PropertyStatus::Broken(violation) => Some(&violation.text),
+            _ => None,
+        });
+        seen.chain(self.observations.unknown.iter().map(|(_, why)| why))
+            .chain(self.trace.iter().flat_map(Trace::texts))
+            .chain(self.graph.iter().flat_map(|graph| &graph.causes).map(|cause| &cause.text))
+            .chain(self.graph.iter().flat_map(|graph| &graph.faults).map(|(words, _)| words))
+            .chain(self.drawing.iter().flat_map(|drawing| drawing.narration.texts()))
+    }
+
     /// The properties that broke, or that never happened, with what was seen.
-    pub fn violations(&self) -> impl Iterator<Item = (&'static str, String)> {
+    pub fn violations(&self) -> impl Iterator<Item = (&'static str, Text)> {
         self.properties.iter().filter_map(|property| {
             let seen = match &property.judged.standing {
                 PropertyStatus::Broken(violation) => violation.text.clone(),
-                PropertyStatus::NeverHappened => "it never happened".into(),
+                PropertyStatus::NeverHappened => text!("it never happened"),
                 _ => return None,
             };
             Some((property.judged.claim.name, seen))

@@ -9,7 +9,7 @@ use faultlab_core::actor::Protocol;
 use faultlab_core::engine::cancel::Cancellation;
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Recorder, Sink, Track};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::workload::{Asking, Load};
 use faultlab_core::sim::{Cluster, End, FaultEffect, Setup, Stats, World};
 use faultlab_history::history::History;
@@ -75,7 +75,7 @@ pub(super) struct Onlookers<P: Protocol> {
 }
 
 /// [`Pattern::unsettled`](crate::Pattern::unsettled).
-type Unsettled<P> = fn(&World<P>, &[NodeId]) -> Vec<(NodeId, String)>;
+type Unsettled<P> = fn(&World<P>, &[NodeId]) -> Vec<(NodeId, Text)>;
 
 /// The world at its beginning.
 pub(super) fn world<P: Protocol>(

@@ -210,7 +210,7 @@ impl From<&PropertyReport> for PropertySummary {
             PropertyStatus::Held => ("held", None, None, None),
             PropertyStatus::Happened(time) => ("happened", Some(*time), None, None),
             PropertyStatus::Broken(violation) => {
-                ("broken", Some(violation.time), Some(violation.record.0), Some(violation.text.clone()))
+                ("broken", Some(violation.time), Some(violation.record.0), Some(violation.text.to_string()))
             }
             PropertyStatus::NeverHappened => ("never happened", None, None, None),
             PropertyStatus::Unknown => ("unknown", None, None, None),

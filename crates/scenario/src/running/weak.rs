@@ -11,7 +11,8 @@ use crate::tables::machines::{ClockTable, OnCrashSetting};
 use crate::tables::select::Selector;
 use faultlab_check::{Kind, NO_PANIC};
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::engine::{Drift, Share, Span};
+use faultlab_core::engine::{Drift, Share, Span, Text};
+use faultlab_core::text;
 use serde::Serialize;
 use std::fmt;
 use toml::{Table, Value};
@@ -20,7 +21,7 @@ use toml::{Table, Value};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WeakSetting {
     /// As a file would write it: `acks = "1"`.
-    pub setting: String,
+    pub setting: Text,
     /// The properties that may break without any bug.
     pub gives_up: Vec<&'static str>,
     /// How they break.
@@ -29,13 +30,18 @@ pub struct WeakSetting {
     pub cure: &'static str,
     /// For a setting that is blamed: a sentence about what a replay of the same seed without it has shown.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub replay: Option<String>,
+    pub replay: Option<Text>,
 }
 
 impl WeakSetting {
     /// Whether it gives up this property.
     pub fn explains(&self, property: &str) -> bool {
         self.gives_up.contains(&property)
+    }
+
+    /// All that it says in words. A cure is its settings, and perhaps a remark behind a semicolon.
+    pub fn texts(self) -> impl Iterator<Item = Text> {
+        [self.setting, Text::join(self.cure.splitn(2, "; "), "; ")].into_iter().chain(self.replay)
     }
 
     /// Why it gives up the property that `name` stands for, the cure, and what a replay has shown.
@@ -81,8 +87,8 @@ pub(crate) fn settings(file: &Scenario, settings: &dyn AnyConfigured) -> Vec<(We
         let mut gives_up = properties.to_vec();
         gives_up.retain(|name| judged.iter().any(|property| property.name == *name));
         if !gives_up.is_empty() {
-            let clock = if tradeoff.is_about_clocks() { "a wrong clock with " } else { "" };
-            let setting = format!("{clock}{}", written(keys, file, settings));
+            let setting = written(keys, file, settings);
+            let setting = if tradeoff.is_about_clocks() { text!("a wrong clock with {setting}") } else { setting };
             all.push((WeakSetting { setting, gives_up, reason, cure, replay: None }, Weakness::Tradeoff(tradeoff)));
         }
     }
@@ -242,22 +248,22 @@ impl fmt::Display for Named<'_> {
 }
 
 /// Settings with their values, and the profile if it is their origin.
-pub(crate) fn written(keys: &[&str], file: &Scenario, settings: &dyn AnyConfigured) -> String {
+pub(crate) fn written(keys: &[&str], file: &Scenario, settings: &dyn AnyConfigured) -> Text {
     let tables = settings.whole_tables();
     // Of several services, a `*` means those whose value is not the default.
     let one = |key: &&str| {
         let changed = key.contains('*').then(|| settings.tables());
         let found = changed.iter().flatten().chain(&tables).map(|table| values(table, key)).find(|it| !it.is_empty());
-        let Some(found) = found else { return format!("no {key}") };
+        let Some(found) = found else { return text!("no {key}") };
         let mut named = Vec::from_iter(found.iter().take(MOST_NAMED).map(Named::to_string));
         named.extend((found.len() > MOST_NAMED).then(|| "…".to_owned()));
-        named.join(", ")
+        Text::join(named, ", ")
     };
-    let text = keys.iter().map(one).collect::<Vec<_>>().join(", ");
+    let text = Text::join(keys.iter().map(one), ", ");
     let is_written = keys.iter().any(|key| file.writes("config", key) || file.writes("workload", key));
     match tables[0].get("profile") {
         Some(profile) if !is_written && keys.iter().all(|key| tables[0].contains_key(*key)) => {
-            format!("{text} (profile {profile})")
+            text!("{text} (profile {profile})")
         }
         _ => text,
     }

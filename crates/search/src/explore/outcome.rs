@@ -237,7 +237,7 @@ fn text(panic: &(dyn Any + Send)) -> String {
 
 fn broke(judged: &Judged, report: &RunReport) -> Option<Broken> {
     let (at, seen) = match &judged.standing {
-        PropertyStatus::Broken(violation) => (violation.time, violation.text.clone()),
+        PropertyStatus::Broken(violation) => (violation.time, violation.text.to_string()),
         PropertyStatus::NeverHappened => (report.ended, "it never happened".to_owned()),
         _ => return None,
     };

@@ -13,10 +13,12 @@ use super::handle::code;
 use super::{Event, Settled, World};
 use crate::actor::Protocol;
 use crate::engine::NodeId;
+use crate::engine::Text;
 use crate::engine::random::{Domain, Stream};
 use crate::engine::trace::{Impairment, RecordId, RecordKind};
 use crate::sim::fault::{Candidate, Targets};
 use crate::sim::host::candidates;
+use crate::text;
 
 impl<P: Protocol> World<P> {
     #[cold]
@@ -64,11 +66,11 @@ impl<P: Protocol> World<P> {
 }
 
 /// The servers of the core, the same with all clients, and the text for the trace.
-fn choose(who: &Targets, nodes: &[Candidate], seed: u64) -> (Vec<NodeId>, Vec<NodeId>, String) {
+fn choose(who: &Targets, nodes: &[Candidate], seed: u64) -> (Vec<NodeId>, Vec<NodeId>, Text) {
     let mut core = who.choose(nodes, &mut Stream::new(seed, Domain::Settle, 0));
     core.retain(|node| !nodes[node.index()].info.client);
     let names: Vec<&str> = core.iter().map(|node| nodes[node.index()].info.name.as_str()).collect();
     let clients = (0..nodes.len() as u32).map(NodeId).filter(|node| nodes[node.index()].info.client);
     let healed = core.iter().copied().chain(clients).collect();
-    (core, healed, format!("settle: {} must converge", names.join(" ")))
+    (core, healed, text!("settle: {} must converge", names.join(" ")))
 }

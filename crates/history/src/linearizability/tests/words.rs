@@ -13,7 +13,7 @@ fn conflict<M: Model>(model: &M, script: &str) -> String {
     });
     let history = History::read(&lines.collect::<String>(), None).expect("a sound script");
     match check(model, &history, Limits::default()).expect("a script of this model") {
-        Linearizability::Broken(violation) => violation.conflict,
+        Linearizability::Broken(violation) => violation.conflict.into(),
         other => panic!("{script}: {other:?}"),
     }
 }

@@ -22,6 +22,7 @@ use crate::history::{BadHistory, Datum, History};
 use crate::judgement::{self, Judgement, linearizable};
 use crate::linearizability::{self, Limits, Order};
 use faultlab_core::engine::random::Stream;
+use faultlab_core::text;
 use request::{Request, Step, number};
 use revisions::Revisions;
 use store::Store;
@@ -57,7 +58,8 @@ pub(crate) fn judge(history: &History, request: &judgement::Request) -> Result<J
     let mut judgement = linearizable(&Etcd { revisions: Some(revisions) }, history, limits)?;
     match judgement.verdict {
         Verdict::Pass => {
-            judgement.headline.push_str("; watches and the keys read at earlier revisions are not checked")
+            judgement.headline =
+                text!("{}; watches and the keys read at earlier revisions are not checked", judgement.headline)
         }
         Verdict::Fail => {
             // Without what later answers show, the blame falls on the first answer that contradicts the earlier ones.

@@ -21,6 +21,7 @@ use super::{Options, elle, judgement::picture};
 use crate::Verdict;
 use crate::judgement::Judgement;
 use crate::story::Picture;
+use faultlab_core::text;
 use serde_json::json;
 
 /// A level of atomic visibility. Each includes read committed and the levels above it here.
@@ -97,7 +98,7 @@ pub(super) fn judge(
             Ok((count, examples)) => judgement = broken(judgement, level, report, count, &examples),
             Err(_) => {
                 judgement.verdict = Verdict::Unknown;
-                judgement.headline = format!("the search reached its limits; {name} may or may not hold");
+                judgement.headline = text!("the search reached its limits; {name} may or may not hold");
             }
         }
     }
@@ -122,7 +123,7 @@ fn broken(so_far: Judgement, level: Visibility, report: &Report, count: u64, exa
     let drawn = |example| Picture::Circle(picture(format!("{anomaly}: rules out {name}"), meaning, example));
     let judgement = Judgement {
         verdict: Verdict::Fail,
-        headline: format!("not {name}: {anomaly}"),
+        headline: text!("not {name}: {anomaly}"),
         text: format!("{}\n\n{anomaly}, {times}: {meaning}\n{told}", report.counts()),
         detail,
         picture: examples.first().map(drawn),

@@ -3,8 +3,9 @@
 use super::rules::{self, Change};
 use super::{Budget, Challenge, Goal, Situation};
 use crate::changes;
+use faultlab_core::engine::Text;
 use faultlab_core::sim::End;
-use faultlab_render::text::Message;
+use faultlab_core::text;
 use faultlab_scenario::{Catalogue, Problem, RunOptions, RunReport, ScenarioError, Status};
 use serde::Serialize;
 use toml::{Table, Value};
@@ -22,7 +23,7 @@ pub struct Grade {
     pub solved: bool,
     /// The result in a sentence.
     #[schemars(with = "String")]
-    pub headline: Message,
+    pub headline: Text,
     /// What it spends, if the challenge has a budget.
     pub cost: Option<Cost>,
     /// The first seed that failed, or else the last one. None if the answer fails for another reason than a run.
@@ -50,7 +51,8 @@ pub struct Outcome {
     #[serde(flatten)]
     pub goal: Goal,
     /// The number, or what was seen when the property broke.
-    pub actual: String,
+    #[schemars(with = "String")]
+    pub actual: Text,
     /// Whether it was reached.
     pub met: bool,
 }
@@ -84,14 +86,11 @@ impl Challenge {
         let cost = self.budget.as_ref().map(|budget| budget.cost(&answer, text));
         let cost = cost.transpose().map_err(|problem| refused(vec![problem]))?;
         if let Some(Cost { spent, most, unit }) = cost.as_ref().filter(|cost| cost.spent > cost.most) {
-            let headline = Message::new(
-                "Not solved: these settings need {0} {1}, and the budget is {2}.",
-                [Message::value(spent), Message::value(unit), Message::value(most)],
-            );
+            let headline = text!("Not solved: these settings need {} {}, and the budget is {}.", spent, unit, most);
             return Ok(Grade { solved: false, headline, cost, seed: None, goals: Vec::new() });
         }
 
-        let headline = Message::new("Solved: all goals are met with {0} unseen seeds.", [Message::value(SEEDS)]);
+        let headline = text!("Solved: all goals are met with {} unseen seeds.", SEEDS);
         let mut grade = Grade { solved: true, headline, cost, seed: None, goals: Vec::new() };
         for (passed, seed) in (FIRST_SEED..FIRST_SEED + SEEDS).enumerate() {
             grade.seed = Some(seed);
@@ -114,11 +113,10 @@ impl Challenge {
         for Outcome { goal, actual, met } in grade.goals.iter_mut().filter(|it| it.goal.name != "it-recovers") {
             if let Some(weak) = weak.iter().find(|weak| weak.explains(&goal.name)) {
                 *met = false;
-                *actual = format!("not guaranteed with {}: {}", weak.setting, weak.reason);
+                *actual = text!("not guaranteed with {}: {}", weak.setting, weak.reason);
                 grade.solved = false;
                 grade.seed = None;
-                grade.headline =
-                    Message::new("Not solved: the runs pass by luck, and these settings are not safe.", []);
+                grade.headline = text!("Not solved: the runs pass by luck, and these settings are not safe.");
             }
         }
         Ok(grade)
@@ -140,13 +138,13 @@ impl Challenge {
     fn outcomes(&self, situation: &Situation, report: &RunReport) -> Vec<Outcome> {
         if report.end == End::EventLimit {
             let goal = self.goal(situation, "events", "The run ends within its limit of events", "");
-            let actual = format!("it was stopped at {}, because these settings send too many messages", report.ended);
+            let actual = text!("it was stopped at {}, because these settings send too many messages", report.ended);
             return vec![Outcome { goal, actual, met: false }];
         }
         let mut outcomes = Vec::new();
         for bound in &report.expectations {
             let goal = self.goal(situation, &bound.name, &bound.name, &bound.bound.to_string());
-            outcomes.push(Outcome { goal, actual: shortened(&bound.actual), met: bound.status == Status::Met });
+            outcomes.push(Outcome { goal, actual: shortened(&bound.actual).into(), met: bound.status == Status::Met });
         }
         for property in &report.properties {
             let claim = &property.judged.claim;
@@ -171,18 +169,15 @@ fn shortened(number: &str) -> String {
     format!("{whole}.{}{}", &rest[..digits.min(2)], &rest[digits..])
 }
 
-fn failure(missed: usize, passed: usize, seed: u64) -> Message {
+fn failure(missed: usize, passed: usize, seed: u64) -> Text {
     let headline = match missed {
-        1 => Message::new("Not solved: one goal is missed with seed {0}.", [Message::value(seed)]),
-        _ => Message::new(
-            "Not solved: {0} goals are missed with seed {1}.",
-            [Message::value(missed), Message::value(seed)],
-        ),
+        1 => text!("Not solved: one goal is missed with seed {}.", seed),
+        _ => text!("Not solved: {} goals are missed with seed {}.", missed, seed),
     };
     if passed == 0 {
         return headline;
     }
-    Message::new("{0} An earlier seed passed, so the settings need more margin.", [headline])
+    text!("{} An earlier seed passed, so the settings need more margin.", headline)
 }
 
 impl Budget {

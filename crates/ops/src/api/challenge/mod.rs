@@ -6,9 +6,10 @@
 mod grade;
 mod rules;
 
+use faultlab_core::engine::Text;
+use faultlab_core::text;
 pub use grade::{Cost, Grade, Outcome, SEEDS};
 
-use faultlab_render::text::Message;
 use faultlab_scenario::{AnyScenario, Catalogue, Document, Problem, ScenarioError};
 use serde::{Deserialize, Serialize};
 use toml::Table;
@@ -108,7 +109,7 @@ pub struct Brief {
     pub goals: Vec<Goal>,
     /// The budget in words.
     #[schemars(with = "Option<String>")]
-    pub budget: Option<Message>,
+    pub budget: Option<Text>,
 }
 
 /// A setting that an answer may change.
@@ -201,15 +202,12 @@ impl Challenge {
 }
 
 impl Budget {
-    fn sentence(&self) -> Message {
+    fn sentence(&self) -> Text {
         let term = |(key, price): (&String, &toml::Value)| match price.as_integer() {
             Some(1) => key.clone(),
             _ => format!("{price} × {key}"),
         };
         let terms: Vec<String> = self.prices.iter().map(term).collect();
-        Message::new(
-            "at most {0} {1}: {2}",
-            [self.most.to_string(), self.unit.clone(), terms.join(" + ")].map(Message::value),
-        )
+        text!("at most {} {}: {}", self.most, self.unit, terms.join(" + "))
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{Head, limit};
 use crate::capacity::{self, Answer, Edge, Side, Trial, Unit};
+use faultlab_core::engine::Text;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -24,9 +25,12 @@ struct Objective<'a> {
     limit: Limit<'a>,
     fails_first: Option<Vec<&'a str>>,
     relief: Option<Relief<'a>>,
-    causes: Vec<String>,
-    caveats: Vec<String>,
-    warnings: Vec<String>,
+    #[schemars(with = "Vec<String>")]
+    causes: Vec<Text>,
+    #[schemars(with = "Vec<String>")]
+    caveats: Vec<Text>,
+    #[schemars(with = "Vec<String>")]
+    warnings: Vec<Text>,
     saturates: Option<&'a str>,
 }
 

@@ -2,7 +2,7 @@
 
 use super::Head;
 use crate::impact::{self, Fault, Scope};
-use faultlab_core::engine::{Share, Span};
+use faultlab_core::engine::{Share, Span, Text};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -71,7 +71,8 @@ pub struct Ranking<'a> {
     unconfirmed_single_points: Vec<&'a str>,
     rows: Vec<Row<'a>>,
     events: Vec<Row<'a>>,
-    notes: &'a [String],
+    #[schemars(with = "Vec<String>")]
+    notes: &'a [Text],
 }
 
 impl<'a> Ranking<'a> {

@@ -1,9 +1,10 @@
 //! The result of a run.
 
+use faultlab_core::engine::text::templates;
 use faultlab_render::explorer;
 use faultlab_report::graph::{CallGraph, GraphSummary};
-use faultlab_scenario::{AnyScenario, RunReport, Summary};
-use serde_json::Value;
+use faultlab_scenario::{AnyScenario, RunReport, Summary, WeakSetting};
+use serde_json::{Value, json};
 
 /// What `summary.json` holds.
 #[derive(serde::Serialize)]
@@ -41,6 +42,7 @@ impl<'r> Data<'r> {
         if let Some(drawing) = report.drawing() {
             summary["drawing"] = serde_json::to_value(drawing).expect("a drawing is plain data");
         }
+        summary["templates"] = json!(templates(report.texts()));
         summary
     }
 }
@@ -54,11 +56,14 @@ pub fn explain(summary: &mut Value, scenario: &dyn AnyScenario, report: &RunRepo
     if report.seed != scenario.seed() {
         return;
     }
+    let mut texts = Vec::new();
     for property in summary["properties"].as_array_mut().into_iter().flatten() {
         let is_violated = |name: &&str| report.violations().any(|(violated, _)| violated == *name);
         let blamed = property["name"].as_str().filter(is_violated).map(|name| scenario.blamed_settings(name));
         if let Some(blamed) = blamed.filter(|blamed| !blamed.is_empty()) {
-            property["weak_settings"] = serde_json::to_value(blamed).expect("settings are plain data");
+            property["weak_settings"] = json!(blamed);
+            texts.extend(blamed.into_iter().flat_map(WeakSetting::texts));
         }
     }
+    summary["templates"].as_array_mut().expect("it is a list").extend(templates(&texts).iter().map(|tree| json!(tree)));
 }

@@ -2,6 +2,7 @@
 
 use super::request::Source;
 use super::source::NAME;
+use super::with_templates;
 use super::{Progress, Simulator};
 use crate::api::challenge::Challenge;
 use crate::api::refusal::{Refusal, Result};
@@ -18,13 +19,15 @@ impl Simulator<'_> {
         let start = challenge.start();
         self.load(&Source { text: start.clone(), variant: None, set: Vec::new(), seed: None, class: None }, &[])?;
         let Some(answer) = answer else {
-            return Ok(json!(challenge.brief(self.patterns).map_err(|error| Refusal::of(&start, &error))?));
+            let brief = challenge.brief(self.patterns).map_err(|error| Refusal::of(&start, &error))?;
+            return Ok(with_templates(&brief, &brief.budget));
         };
         // Part of a grade is worth nothing, so the caller hears of each run but cannot end the grading.
         let mut before_run = |seed: u64| {
             progress(&json!({ "seed": seed }).to_string());
         };
         let grade = challenge.grade(self.patterns, NAME, answer, &mut before_run);
-        Ok(json!(grade.map_err(|error| Refusal::of(answer, &error))?))
+        let grade = grade.map_err(|error| Refusal::of(answer, &error))?;
+        Ok(with_templates(&grade, grade.goals.iter().map(|goal| &goal.actual).chain([&grade.headline])))
     }
 }

@@ -1,6 +1,7 @@
 //! A run for a live figure of the book. A reader waits for it at a slider, so it keeps no messages and explains no failure.
 
 use super::run::lines_of;
+use super::with_templates;
 use crate::api::refusal::Result;
 use crate::api::results::run::Data;
 use crate::{self as ops, Control, Loaded};
@@ -15,7 +16,8 @@ pub(super) fn figure(loaded: &Loaded, charts: bool, gauges: bool, control: &mut 
         true => plan.run_outline(gauges),
         false => plan.run(&RunOptions::default()),
     })?;
-    let mut answer = json!({ "summary": Data::of(&report, loaded.pattern().self_checks()) });
+    let summary = Data::of(&report, loaded.pattern().self_checks());
+    let mut answer = with_templates(json!({ "summary": summary }), report.texts());
     if let Some(trace) = report.trace.take().filter(|_| charts) {
         answer["samples"] = json!(Samples::of(&trace.records));
         answer["trace"] = lines_of(trace, |_| false).into();

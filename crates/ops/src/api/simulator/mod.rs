@@ -10,9 +10,11 @@ mod studies;
 
 use crate::api::refusal::{self, Refusal, Result};
 use crate::{Control, capacity, shrink};
+use faultlab_core::engine::text::{Text, templates};
 use faultlab_scenario::{AnyPattern, Catalogue, LimitsTable, help_for};
 use faultlab_search::explore::parallel::stop_if;
 use request::{Action, Request};
+use serde_json::json;
 
 /// Receives a line of JSON before each step of a long request, and says whether to go on. A sweep or shrinking then answers with what it
 /// has found, and `impact` and `capacity` with an error.
@@ -144,4 +146,11 @@ impl<'a> Simulator<'a> {
             }
         }
     }
+}
+
+/// A result with the templates of its texts, by which a page translates them.
+fn with_templates<'t>(result: impl serde::Serialize, texts: impl IntoIterator<Item = &'t Text>) -> serde_json::Value {
+    let mut answer = json!(result);
+    answer["templates"] = json!(templates(texts));
+    answer
 }

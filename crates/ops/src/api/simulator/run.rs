@@ -2,6 +2,7 @@
 
 use super::request::Wanted;
 use super::source::NAME;
+use super::with_templates;
 use crate::api::refusal::Result;
 use crate::api::results::run::{Data, explain};
 use crate::{self as ops, Control, Loaded};
@@ -22,7 +23,7 @@ pub(super) fn run(loaded: &Loaded, wanted: &Wanted, control: &mut Control) -> Re
     let mut report = ops::run(loaded, &options, control)?;
     let plan = loaded.plan();
     let summary = Data::of(&report, loaded.pattern().self_checks());
-    let mut answer = json!({ "summary": summary });
+    let mut answer = with_templates(json!({ "summary": summary }), report.texts());
     if let Some(failure) = report.failures.first().filter(|_| wanted.card) {
         answer["card"] = plan.card(failure, &format!("faultlab run {NAME}")).into();
     }

@@ -1,5 +1,6 @@
 //! Requests that take many runs.
 
+use super::with_templates;
 use crate::api::answers::{Explained, Failure, Ranked, Scenarios, ShrinkProgress, Shrunk, StepProgress, SweepProgress};
 use crate::api::refusal::{Refusal, Result};
 use crate::api::results::{self, limit};
@@ -75,7 +76,9 @@ pub(super) fn impact(
     let scenarios = Scenarios { rows: texts(&ranking.rows)?, events: texts(&ranking.events)? };
     let summary = results::impact::Ranking::of(&ranking, None);
     let single_points = ranking.fatal_rows().map(Into::into).collect();
-    Ok(json!(Ranked { summary, scenarios, single_points, complete: ranking.is_complete() }))
+    let cures = ranking.rows.iter().chain(&ranking.events).flat_map(|row| &row.cures);
+    let texts = cures.filter_map(|tried| tried.cure.caveat.as_ref()).chain(&ranking.notes);
+    Ok(with_templates(Ranked { summary, scenarios, single_points, complete: ranking.is_complete() }, texts))
 }
 
 pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, control: &mut Control) -> Result {
@@ -84,5 +87,6 @@ pub(super) fn capacity(loaded: &Loaded, vary: Option<String>, seeds: u32, contro
     let explain = |answer| limit::details(&found, answer, limit::as_sentence);
     let recovery = found.recovery.as_ref().map(|(overload, answer)| limit::after_overload(overload, answer));
     let details = [Some(explain(&found.healthy)), found.faulty.as_ref().map(explain), recovery];
-    Ok(json!(Explained { summary: results::capacity::Capacity::of(&found), details }))
+    let explained = Explained { summary: results::capacity::Capacity::of(&found), details };
+    Ok(with_templates(&explained, explained.details.iter().flatten().flatten()))
 }

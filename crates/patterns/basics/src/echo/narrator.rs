@@ -7,6 +7,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -51,15 +52,15 @@ impl Payments {
         step.key(match (bill.requests[place].executions, exchange.sent().next()) {
             // An execution is told only when it is on the disk.
             (0, Some(_)) if is_syncing => {
-                format!("The server has already begun request {number} of {client}, and does not begin it again.")
+                text!("The server has already begun request {number} of {client}, and does not begin it again.")
             }
             (0, Some(_)) => {
-                format!("The server mistakes request {number} of {client} for an earlier one, and sends the old reply.")
+                text!("The server mistakes request {number} of {client} for an earlier one, and sends the old reply.")
             }
             (0, None) => {
-                format!("The server takes request {number} of {client} for an old one, and does not execute it.")
+                text!("The server takes request {number} of {client} for an old one, and does not execute it.")
             }
-            _ => format!("The server recognises request {number} of {client}, and does not execute it again."),
+            _ => text!("The server recognises request {number} of {client}, and does not execute it again."),
         });
     }
 }
@@ -73,17 +74,17 @@ impl Bill {
         self.charges += 1;
         let Some(place) = self.place_of(id) else {
             self.wrong_charges += 1;
-            return step.harm(format!("The server executes a damaged request, which {client} never made."));
+            return step.harm(text!("The server executes a damaged request, which {client} never made."));
         };
         let number = place + 1;
         self.requests[place].executions += 1;
         if self.requests[place].executions > 1 {
             self.wrong_charges += 1;
-            step.harm(format!("The server executes request {number} again, and charges {client} $10 too much."));
+            step.harm(text!("The server executes request {number} again, and charges {client} $10 too much."));
         } else if self.requests[place].text != text {
-            step.harm(format!("The server executes request {number} of {client}, which was damaged on its way."));
+            step.harm(text!("The server executes request {number} of {client}, which was damaged on its way."));
         } else {
-            step.routine(format!("The server executes request {number}, and charges {client} $10."));
+            step.routine(text!("The server executes request {number}, and charges {client} $10."));
         }
     }
 
@@ -102,9 +103,9 @@ impl Bill {
         let request = &mut self.requests[number - 1];
         request.sendings += 1;
         match (request.sendings, request.executions) {
-            (1, _) => step.routine(format!("{client} sends request {number}.")),
-            (_, 0) => step.key(format!("{client} gets no reply in time, and sends request {number} again.")),
-            _ => step.key(format!(
+            (1, _) => step.routine(text!("{client} sends request {number}.")),
+            (_, 0) => step.key(text!("{client} gets no reply in time, and sends request {number} again.")),
+            _ => step.key(text!(
                 "The server has executed request {number}, but the reply has not reached {client}. So {client} sends the request again."
             )),
         }
@@ -117,20 +118,18 @@ impl Bill {
         match (answer, request.executions) {
             (Some(Answer::Echoed(_)), 0) => {
                 request.has_wrong_reply = true;
-                step.harm(format!("{client} gets a reply to request {number}, which the server has not executed."));
+                step.harm(text!("{client} gets a reply to request {number}, which the server has not executed."));
             }
             (Some(Answer::Echoed(text)), _) if *text != request.text => {
                 request.has_wrong_reply = true;
-                step.harm(format!(
-                    "{client} accepts a wrong reply to request {number}: it does not echo what was sent."
-                ));
+                step.harm(text!("{client} accepts a wrong reply to request {number}: it does not echo what was sent."));
             }
-            (Some(Answer::Echoed(_)), _) => step.routine(format!("{client} gets the reply to request {number}.")),
+            (Some(Answer::Echoed(_)), _) => step.routine(text!("{client} gets the reply to request {number}.")),
             (Some(Answer::NoReply), 0) => {
-                step.key(format!("{client} gives up on request {number}, which the server has not executed."));
+                step.key(text!("{client} gives up on request {number}, which the server has not executed."));
             }
             (Some(Answer::NoReply), _) => {
-                step.key(format!("{client} gives up on request {number}, although the server has executed it."));
+                step.key(text!("{client} gives up on request {number}, although the server has executed it."));
             }
             (None, _) => {}
         }
@@ -139,15 +138,15 @@ impl Bill {
     fn show(&self, client: NodeId, step: &mut Step) {
         let name = client.to_string();
         let mut bill = vec![
-            Cell::new(format!("ordered for ${}", PRICE * self.requests.len() as u64), Ink::Plain),
-            Cell::new(format!("charged ${}", PRICE * self.charges), Ink::Plain),
+            Cell::new(text!("ordered for ${}", PRICE * self.requests.len() as u64), Ink::Plain),
+            Cell::new(text!("charged ${}", PRICE * self.charges), Ink::Plain),
         ];
         if self.wrong_charges > 0 {
-            bill.push(Cell::new(format!("${} too much", PRICE * self.wrong_charges), Ink::Wrong));
+            bill.push(Cell::new(text!("${} too much", PRICE * self.wrong_charges), Ink::Wrong));
             // Without these, the sums would seem not to add up.
             let uncharged = self.requests.len() as u64 + self.wrong_charges - self.charges;
             if uncharged > 0 {
-                bill.push(Cell::new(format!("${} of orders not charged", PRICE * uncharged), Ink::Pending));
+                bill.push(Cell::new(text!("${} of orders not charged", PRICE * uncharged), Ink::Pending));
             }
         }
         step.show(BILLS, &name, bill);
@@ -157,14 +156,14 @@ impl Bill {
 
 impl Request {
     fn cells(&self, number: usize) -> Vec<Cell> {
-        let mut cells = vec![Cell::new(format!("request {number}"), Ink::Plain)];
+        let mut cells = vec![Cell::new(text!("request {number}"), Ink::Plain)];
         if self.sendings > 1 {
-            cells.push(Cell::new(format!("sent {} times", self.sendings), Ink::Pending));
+            cells.push(Cell::new(text!("sent {} times", self.sendings), Ink::Pending));
         }
         cells.push(match self.executions {
             0 => Cell::new("not executed", Ink::Quiet),
             1 => Cell::new("executed once", Ink::Done),
-            times => Cell::new(format!("executed {times} times"), Ink::Wrong),
+            times => Cell::new(text!("executed {times} times"), Ink::Wrong),
         });
         cells.push(match self.is_answered {
             None => Cell::new("no reply yet", Ink::Pending),

@@ -8,6 +8,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const NO_REPEAT: Property = Property::always(
     "no-request-is-executed-twice",
@@ -73,7 +74,7 @@ impl Promises {
         let executed = self.executed.entry(client).or_default();
         if !executed.insert(id) {
             let name = &world.info(client).name;
-            findings.violated(&NO_REPEAT, format!("the server executed request {} of {name} a second time", id.0));
+            findings.violated(&NO_REPEAT, text!("the server executed request {} of {name} a second time", id.0));
         }
         if executed.len() > REMEMBERED {
             executed.pop_first();
@@ -90,17 +91,16 @@ impl Promises {
                     let asked = self.asked.remove(id);
                     match ret {
                         Some(Answer::Echoed(text)) if has_executed_nothing(world, self.server) => {
-                            findings
-                                .violated(&ECHO, format!("the client received {text}, but no request was executed"));
+                            findings.violated(&ECHO, text!("the client received {text}, but no request was executed"));
                         }
                         Some(Answer::Echoed(text)) if Some(*text) == asked => findings.reached(&HAPPENED),
                         Some(Answer::Echoed(text)) => {
                             let asked = asked.map_or("nothing".to_owned(), |asked| asked.to_string());
-                            findings.violated(&ECHO, format!("the client sent {asked} and received {text}"));
+                            findings.violated(&ECHO, text!("the client sent {asked} and received {text}"));
                         }
                         Some(Answer::NoReply) => {
                             let name = &world.info(*client).name;
-                            findings.violated(&NO_LOSS, format!("{name} gave up waiting for a reply"));
+                            findings.violated(&NO_LOSS, text!("{name} gave up waiting for a reply"));
                         }
                         None => {}
                     }

@@ -6,6 +6,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 use std::collections::BTreeSet;
@@ -27,13 +28,13 @@ fn follow_generator(behind: &mut BTreeSet<NodeId>, world: &World<Msg>, step: &mu
     let last = generator.snowflake.last;
     let is_request = matches!(exchange.input, Input::Message { .. });
     if is_request || exchange.sent().next().is_some() {
-        let clock = Cell::new(format!("clock {now}"), if now < last { Ink::Pending } else { Ink::Plain });
-        step.show(GENERATORS, world.name(node), vec![clock, Cell::new(format!("last timestamp {last}"), Ink::Plain)]);
+        let clock = Cell::new(text!("clock {now}"), if now < last { Ink::Pending } else { Ink::Plain });
+        step.show(GENERATORS, world.name(node), vec![clock, Cell::new(text!("last timestamp {last}"), Ink::Plain)]);
     }
     if now >= last {
         behind.remove(&node);
     } else if is_request {
-        let sentence = format!("The clock of {node} shows {now}, which is behind its last timestamp, {last}.");
+        let sentence = text!("The clock of {node} shows {now}, which is behind its last timestamp, {last}.");
         if behind.insert(node) { step.key(sentence) } else { step.routine(sentence) }
     }
 }
@@ -47,9 +48,9 @@ impl Narrator<Msg> for Issues {
             let HistoryEvent::Return { client, ret: Some(Answer::Id(id)), .. } = event else { continue };
             let is_new = self.seen.insert(*id);
             if is_new {
-                step.routine(format!("{client} gets the ID {id}."));
+                step.routine(text!("{client} gets the ID {id}."));
             } else {
-                step.harm(format!("{client} gets the ID {id}, which was issued before."));
+                step.harm(text!("{client} gets the ID {id}, which was issued before."));
             }
             let ink = if is_new { Ink::Done } else { Ink::Wrong };
             step.show(IDS, world.name(*client), vec![Cell::new(id.to_string(), ink)]);

@@ -6,6 +6,7 @@ use super::message::{Answer, Id, Msg};
 use faultlab_check::{Findings, Interest, Memory, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::collections::BTreeSet;
 
 pub(super) const UNIQUE: Property = Property::always(
@@ -45,7 +46,7 @@ impl Monitor<Msg> for Uniqueness {
             findings.reached(&ISSUED);
             if !self.seen.insert(*id) {
                 self.duplicates += 1;
-                findings.violated(&UNIQUE, format!("{} got the ID {id}, which was issued before", world.name(*client)));
+                findings.violated(&UNIQUE, text!("{} got the ID {id}, which was issued before", world.name(*client)));
             }
         }
     }

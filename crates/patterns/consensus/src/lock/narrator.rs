@@ -7,6 +7,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
@@ -54,7 +55,7 @@ impl Holders {
                 let lease = Cell::new("lease", Ink::Plain);
                 let lease =
                     world.timers(LOCK).find_map(|(_, due)| due).map_or(lease.clone(), |end| lease.expiring(end));
-                vec![Cell::new(client.to_string(), ink(client)), Cell::new(format!("token {token}"), Ink::Plain), lease]
+                vec![Cell::new(client.to_string(), ink(client)), Cell::new(text!("token {token}"), Ink::Plain), lease]
             }
         };
         step.show(SERVICE, "holder", cells);
@@ -62,28 +63,28 @@ impl Holders {
         let is_awaited = |(client, op)| world.actor::<Client>(client).is_some_and(|it| it.op() == Some(op));
         match (before, self.holder) {
             (None, Some((client, token))) if token <= self.newest_token && world.rollbacks(LOCK) > 0 => {
-                step.key(format!(
+                step.key(text!(
                     "The lock service has lost its count of tokens in a crash, and gives {client} token {token} again."
                 ));
             }
             (None, Some((client, token))) if token <= self.newest_token => {
-                step.harm(format!("{client} gets the lock with token {token}, which has been granted before."));
+                step.harm(text!("{client} gets the lock with token {token}, which has been granted before."));
             }
             (None, Some((client, token))) if !service.holder().is_some_and(is_awaited) => {
-                step.routine(format!("The lock service grants a late request of {client}, with token {token}."))
+                step.routine(text!("The lock service grants a late request of {client}, with token {token}."))
             }
-            (None, Some((client, token))) => step.routine(format!("{client} gets the lock, with token {token}.")),
+            (None, Some((client, token))) => step.routine(text!("{client} gets the lock, with token {token}.")),
             (Some((client, _)), None) if exchange.input == Input::Timer(Timer::Expire) => {
                 step.key(match has_drifted(world, LOCK) {
-                    false => format!("The lease of {client} runs out, so the lock service takes the lock back."),
-                    true => format!("By its own clock, the lock service finds that the lease of {client} has run out. It takes the lock back."),
+                    false => text!("The lease of {client} runs out, so the lock service takes the lock back."),
+                    true => text!("By its own clock, the lock service finds that the lease of {client} has run out. It takes the lock back."),
                 });
             }
             (Some((client, _)), None) => match exchange.input {
                 Input::Message { from, .. } if from != client => {
-                    step.harm(format!("{from} releases the lock, which belongs to {client}."));
+                    step.harm(text!("{from} releases the lock, which belongs to {client}."));
                 }
-                _ => step.routine(format!("{client} releases the lock.")),
+                _ => step.routine(text!("{client} releases the lock.")),
             },
             _ => {}
         }
@@ -92,7 +93,7 @@ impl Holders {
                 |node, client: &Client| client.holds(world.local_clock(node), world.steady_clock(node)).is_some();
             let mut others = world.actors::<Client>().filter(|(node, _)| *node != holder && world.is_up(*node));
             if let Some((other, _)) = others.find(|(node, client)| trusts(*node, client)) {
-                step.key(format!("The lock goes to {holder}, but by its own clock {other} still has its lease."));
+                step.key(text!("The lock goes to {holder}, but by its own clock {other} still has its lease."));
             }
         }
     }
@@ -105,8 +106,8 @@ impl Holders {
             let is_respected =
                 self.is_closed && client.holds(world.local_clock(node), world.steady_clock(node)).is_some();
             cells.push(match self.holder == Some((node, token)) || is_respected || !world.is_up(LOCK) {
-                true => Cell::new(format!("holds the lock, token {token}"), ink(node)),
-                false => Cell::new(format!("still thinks it holds the lock, token {token}"), Ink::Wrong),
+                true => Cell::new(text!("holds the lock, token {token}"), ink(node)),
+                false => Cell::new(text!("still thinks it holds the lock, token {token}"), Ink::Wrong),
             });
         }
         cells.push(match client.stage() {
@@ -114,16 +115,16 @@ impl Holders {
             None => Cell::new("idle", Ink::Quiet),
             Some(Stage::Acquiring) => Cell::new("waits for the lock", Ink::Quiet),
             Some(Stage::Reading) => Cell::new("reads the number", Ink::Plain),
-            Some(Stage::Working { number }) => Cell::new(format!("has read {number}"), Ink::Plain),
+            Some(Stage::Working { number }) => Cell::new(text!("has read {number}"), Ink::Plain),
             Some(Stage::Writing { number }) if world.timers(node).any(|(timer, _)| timer == Timer::Write) => {
-                Cell::new(format!("is about to write {}", number + 1), Ink::Plain)
+                Cell::new(text!("is about to write {}", number + 1), Ink::Plain)
             }
-            Some(Stage::Writing { number }) => Cell::new(format!("has sent its write of {}", number + 1), Ink::Plain),
+            Some(Stage::Writing { number }) => Cell::new(text!("has sent its write of {}", number + 1), Ink::Plain),
         });
         if world.is_paused(node) {
             cells.push(Cell::new("paused", Ink::Pending));
         }
-        step.show(CLIENTS, &node.to_string(), cells);
+        step.show(CLIENTS, node.to_string(), cells);
     }
 
     fn tell_request(&mut self, world: &World<Msg>, exchange: &Exchange<Msg>, step: &mut Step) {
@@ -149,33 +150,33 @@ impl Holders {
             (_, Some((_, &Msg::Rejected(token)))) if self.last_rejected == Some((*client, token)) => {}
             (_, Some((_, &Msg::Rejected(token)))) => {
                 self.last_rejected = Some((*client, token));
-                step.key(format!(
+                step.key(text!(
                     "The storage rejects {client}: its token {token} is older than token {fence}, which the storage has seen."
                 ));
             }
-            (Msg::Read(token), _) if is_awaited(*token) => step.routine(format!("{client} reads the number {before}.")),
+            (Msg::Read(token), _) if is_awaited(*token) => step.routine(text!("{client} reads the number {before}.")),
             (Msg::Write(..), _) if disk.writes == self.writes && is_copy => {}
-            (Msg::Write(token, _), _) if disk.writes == self.writes => step.harm(format!(
+            (Msg::Write(token, _), _) if disk.writes == self.writes => step.harm(text!(
                 "Token {token} was granted twice, so the storage takes the write of {client} for a repeat. It acknowledges the write without making it, and an addition is lost."
             )),
-            (Msg::Write(_, number), _) if is_copy && *number <= before => step.harm(format!(
+            (Msg::Write(_, number), _) if is_copy && *number <= before => step.harm(text!(
                 "A late copy of a write of {client} sets the number to {number} again. The number was {before} already, so an addition is lost."
             )),
             (Msg::Write(_, number), _) if is_copy => {
-                step.key(format!("A late copy of a write of {client} sets the number to {number} again."));
+                step.key(text!("A late copy of a write of {client} sets the number to {number} again."));
             }
             (Msg::Write(_, number), _) if *number <= before => step.harm(match intruder {
-                Some((other, _)) => format!(
+                Some((other, _)) => text!(
                     "{client} writes {number}. But since it read the number, {other} has written {before} with an older token, so an addition is lost."
                 ),
-                None => format!(
+                None => text!(
                     "{client} writes {number}, based on a number that it read too long ago. The number was {before} already, so an addition is lost."
                 ),
             }),
             (Msg::Write(token, number), _) if has_lost_lock(*token) => {
-                step.key(format!("{client} no longer holds the lock, but the storage accepts its write of {number}."));
+                step.key(text!("{client} no longer holds the lock, but the storage accepts its write of {number}."));
             }
-            (Msg::Write(_, number), _) => step.routine(format!("{client} adds 1, and writes {number}.")),
+            (Msg::Write(_, number), _) => step.routine(text!("{client} adds 1, and writes {number}.")),
             _ => {}
         }
     }
@@ -192,9 +193,10 @@ impl Holders {
             self.written.retain(|_, count| *count <= disk.writes);
         }
         if confirmed < self.confirmed {
-            step.harm(format!(
+            step.harm(text!(
                 "The storage loses additions that it has confirmed: the number falls from {} back to {}.",
-                self.number, disk.number
+                self.number,
+                disk.number
             ));
         }
         self.confirmed = confirmed;
@@ -203,10 +205,10 @@ impl Holders {
         let additions = (self.written.len() + self.forgotten) as u64;
         let mut number = vec![Cell::new(disk.number.to_string(), Ink::Plain)];
         if disk.number < additions {
-            number.push(Cell::new(format!("should be {additions}"), Ink::Wrong));
+            number.push(Cell::new(text!("should be {additions}"), Ink::Wrong));
         }
         step.show(NUMBER, "number", number);
-        let fence = Cell::new(format!("token {}", disk.fence), Ink::Plain);
+        let fence = Cell::new(text!("token {}", disk.fence), Ink::Plain);
         step.show(NUMBER, "newest token seen", if disk.fence > 0 { vec![fence] } else { Vec::new() });
     }
 }

@@ -9,6 +9,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const NOTHING_LOST: Property = Property::always(
     "no-addition-is-lost",
@@ -71,7 +72,8 @@ pub(super) fn kept(world: &World<Msg>) -> Vec<Task> {
     let over = |(client, op): &(NodeId, OpId)| {
         world.is_up(*client) && world.actor::<Client>(*client).is_some_and(|client| client.op() != Some(*op))
     };
-    let task = |(client, op)| Task::new(LOCK, format!("holds the lock for {op} of {}", world.info(client).name));
+    let task =
+        |(client, op): (NodeId, OpId)| Task::new(LOCK, text!("holds the lock for {op} of {}", world.info(client).name));
     held.filter(over).map(task).into_iter().collect()
 }
 
@@ -104,10 +106,10 @@ impl Answers {
         let (token, written) = grant.map_or((0, false), |grant| (grant.token, grant.is_used));
         let text = match answer {
             Answer::Added if !written => {
-                format!("{client} reports its addition under token {token}, and nothing is on disk")
+                text!("{client} reports its addition under token {token}, and nothing is on disk")
             }
             Answer::NotAdded if token > self.repeated && written => {
-                format!("{client} reports no addition, but one was written under token {token}")
+                text!("{client} reports no addition, but one was written under token {token}")
             }
             Answer::NotAdded => {
                 self.denied.insert(token);
@@ -133,7 +135,7 @@ impl Monitor<Msg> for Answers {
             let Change::Number(token, _) = change else { continue };
             self.grants.values_mut().for_each(|grant| grant.is_used |= grant.token == *token);
             if *token > self.repeated && self.denied.contains(token) {
-                let text = format!(
+                let text = text!(
                     "the addition under token {token} was written after its client had reported that it was not made"
                 );
                 findings.violated(&TOLD, text);
@@ -206,7 +208,7 @@ impl Monitor<Msg> for Exclusion {
                     let disk = world.confirmed(STORAGE);
                     if disk.number != disk.writes {
                         let text =
-                            format!("the storage has made {} writes, and the number is {}", disk.writes, disk.number);
+                            text!("the storage has made {} writes, and the number is {}", disk.writes, disk.number);
                         findings.violated(&NOTHING_LOST, text);
                     }
                 }
@@ -214,15 +216,15 @@ impl Monitor<Msg> for Exclusion {
                     let granted = world.confirmed(LOCK).granted;
                     if granted < self.granted {
                         let text = match world.is_up(LOCK) {
-                            true => format!("token {granted} was granted after token {}", self.granted),
-                            false => format!(
+                            true => text!("token {granted} was granted after token {}", self.granted),
+                            false => text!(
                                 "the lock service has forgotten token {} in a crash, and goes on after {granted}",
                                 self.granted
                             ),
                         };
                         findings.violated(&ASCENDING, text);
                     } else if world.became_confirmed(LOCK).contains(&Change::Grant(self.granted)) {
-                        findings.violated(&ASCENDING, format!("token {} was granted twice", self.granted));
+                        findings.violated(&ASCENDING, text!("token {} was granted twice", self.granted));
                     }
                     self.granted = granted;
                 }
@@ -233,7 +235,7 @@ impl Monitor<Msg> for Exclusion {
                     if let Some((other, with)) = other {
                         let name = |node: NodeId| &world.info(node).name;
                         let (one, other) = (name(client), name(*other));
-                        let text = format!("{one} trusts token {token}, and {other} trusts token {with}");
+                        let text = text!("{one} trusts token {token}, and {other} trusts token {with}");
                         findings.violated(&ALONE, text);
                     }
                 }
@@ -242,7 +244,7 @@ impl Monitor<Msg> for Exclusion {
         // Without a barrier a token is in use before a sync confirms it, and a crash can take it back.
         let used = world.confirmed(STORAGE).fence;
         if used > self.granted.max(world.node(LOCK).disk().granted) {
-            findings.violated(&ASCENDING, format!("the lock service has forgotten token {used}, which is in use"));
+            findings.violated(&ASCENDING, text!("the lock service has forgotten token {used}, which is in use"));
         }
         let added = |event: &HistoryEvent<Msg>| matches!(event, HistoryEvent::Return { ret: Some(Answer::Added), .. });
         if world.history().iter().any(added) {

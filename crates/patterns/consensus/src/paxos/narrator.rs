@@ -5,6 +5,7 @@ use super::message::{Msg, Proposal};
 use super::properties::Tally;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -21,24 +22,24 @@ fn ink(value: char) -> Ink {
 fn acceptor_cells(acceptor: &Acceptor) -> Vec<Cell> {
     let Some((slot, record)) = acceptor.slots.last_key_value() else { return vec![Cell::new("empty", Ink::Quiet)] };
     let vote = match record.accepted {
-        Some(Proposal { ballot, value }) => Cell::new(format!("accepted {value} in ballot {ballot}"), ink(value)),
+        Some(Proposal { ballot, value }) => Cell::new(text!("accepted {value} in ballot {ballot}"), ink(value)),
         None => Cell::new("accepted nothing", Ink::Quiet),
     };
-    let promise = Cell::new(format!("promised {}", record.promised), Ink::Plain);
-    vec![Cell::new(format!("slot {slot}"), Ink::Quiet), promise, vote]
+    let promise = Cell::new(text!("promised {}", record.promised), Ink::Plain);
+    vec![Cell::new(text!("slot {slot}"), Ink::Quiet), promise, vote]
 }
 
 /// Tells the first message that a node has sent in this step. A proposer sends the same to all.
 fn tell(node: NodeId, sent: &Msg, step: &mut Step) {
     step.routine(match *sent {
-        Msg::Prepare(slot, ballot) => format!("{node} prepares ballot {ballot} for slot {slot}."),
-        Msg::Promise(_, ballot, None) => format!("{node} promises ballot {ballot}, and reports no vote."),
+        Msg::Prepare(slot, ballot) => text!("{node} prepares ballot {ballot} for slot {slot}."),
+        Msg::Promise(_, ballot, None) => text!("{node} promises ballot {ballot}, and reports no vote."),
         Msg::Promise(_, ballot, Some(vote)) => {
-            format!("{node} promises ballot {ballot}, and reports {} from ballot {}.", vote.value, vote.ballot)
+            text!("{node} promises ballot {ballot}, and reports {} from ballot {}.", vote.value, vote.ballot)
         }
-        Msg::Accept(_, Proposal { ballot, value }) => format!("{node} proposes {value} in ballot {ballot}."),
-        Msg::Accepted(_, ballot) => format!("{node} accepts the proposal of ballot {ballot}."),
-        Msg::Rejected(_, ballot, rival) => format!("{node} rejects ballot {ballot}, because it has promised {rival}."),
+        Msg::Accept(_, Proposal { ballot, value }) => text!("{node} proposes {value} in ballot {ballot}."),
+        Msg::Accepted(_, ballot) => text!("{node} accepts the proposal of ballot {ballot}."),
+        Msg::Rejected(_, ballot, rival) => text!("{node} rejects ballot {ballot}, because it has promised {rival}."),
     });
 }
 
@@ -48,7 +49,7 @@ impl Narrator<Msg> for Ballots {
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         for (id, acceptor) in world.actors::<Acceptor>() {
             let cells = if world.is_up(id) { acceptor_cells(acceptor) } else { vec![Cell::new("down", Ink::Quiet)] };
-            step.show(ACCEPTORS, &id.to_string(), cells);
+            step.show(ACCEPTORS, id.to_string(), cells);
         }
         if let Some((node, exchange)) = finished_exchange(world)
             && let Some((_, sent)) = exchange.sent().next()
@@ -57,13 +58,13 @@ impl Narrator<Msg> for Ballots {
         }
         for (slot, Proposal { ballot, value }) in self.0.count(world) {
             let cell = if let Some([first, _, ..]) = self.0.chosen.get(&slot).map(Vec::as_slice) {
-                step.harm(format!("Ballot {ballot} chooses {value} for slot {slot}, although {first} was chosen."));
-                Cell::new(format!("both {first} and {value}"), Ink::Wrong)
+                step.harm(text!("Ballot {ballot} chooses {value} for slot {slot}, although {first} was chosen."));
+                Cell::new(text!("both {first} and {value}"), Ink::Wrong)
             } else {
-                step.key(format!("A majority has accepted ballot {ballot}, so {value} is chosen for slot {slot}."));
+                step.key(text!("A majority has accepted ballot {ballot}, so {value} is chosen for slot {slot}."));
                 Cell::new(value.to_string(), ink(value))
             };
-            step.show(CHOSEN, "last choice", vec![Cell::new(format!("slot {slot}"), Ink::Quiet), cell]);
+            step.show(CHOSEN, "last choice", vec![Cell::new(text!("slot {slot}"), Ink::Quiet), cell]);
         }
     }
 }

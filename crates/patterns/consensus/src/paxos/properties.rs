@@ -7,6 +7,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const AGREEMENT: Property = Property::always(
     "only-one-value-is-chosen",
@@ -86,7 +87,7 @@ impl Monitor<Msg> for Consensus {
         for (slot, Proposal { ballot, value }) in self.tally.count(world) {
             findings.reached(&PROGRESS);
             if let Some([first, _, ..]) = self.tally.chosen.get(&slot).map(Vec::as_slice) {
-                let text = format!("ballot {ballot} chooses {value} for slot {slot}, for which {first} was chosen");
+                let text = text!("ballot {ballot} chooses {value} for slot {slot}, for which {first} was chosen");
                 findings.violated(&AGREEMENT, text);
             }
         }
@@ -102,10 +103,10 @@ impl Monitor<Msg> for Consensus {
                     if !was_proposed || !self.tally.is_chosen(slot, value) {
                         let name = world.name(client);
                         let text = match was_proposed {
-                            true => format!(
+                            true => text!(
                                 "{name} reports {value} for slot {slot}, but no majority has synced a vote for it"
                             ),
-                            false => format!("{name} reports {value} for slot {slot}, which no proposer has proposed"),
+                            false => text!("{name} reports {value} for slot {slot}, which no proposer has proposed"),
                         };
                         findings.violated(&LEARNED, text);
                     }

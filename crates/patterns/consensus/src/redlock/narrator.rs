@@ -9,6 +9,7 @@ use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -27,29 +28,29 @@ pub(super) struct Keys {
 impl Keys {
     fn follow_server(&mut self, id: NodeId, server: &Server, world: &World<Msg>, step: &mut Step) {
         if !world.is_up(id) {
-            return step.show(SERVERS, &id.to_string(), vec![Cell::new("down", Ink::Quiet)]);
+            return step.show(SERVERS, id.to_string(), vec![Cell::new("down", Ink::Quiet)]);
         }
         let key = server.live_key(world.local_clock(id));
         let mut cells = vec![match key {
-            Some(key) => Cell::new(format!("key of {}", key.value.client), Ink::Series(key.value.client.index())),
+            Some(key) => Cell::new(text!("key of {}", key.value.client), Ink::Series(key.value.client.index())),
             None => Cell::new("no key", Ink::Quiet),
         }];
         cells.extend((server.role() == "replica").then(|| Cell::new("replica", Ink::Plain)));
         cells.extend(server.is_waiting.then(|| Cell::new("waits after its restart", Ink::Pending)));
-        step.show(SERVERS, &id.to_string(), cells);
+        step.show(SERVERS, id.to_string(), cells);
 
         if server.epoch > self.epoch {
             self.epoch = server.epoch;
-            step.key(format!("{id} has not heard from the primary, and becomes the primary."));
+            step.key(text!("{id} has not heard from the primary, and becomes the primary."));
         }
         let (Some(Some(old)), None) = (self.keys.insert(id, key), key) else { return };
         let owner = old.value.client;
         let input = finished_exchange(world).filter(|(node, _)| *node == id).map(|(_, exchange)| &exchange.input);
         match input {
-            Some(Input::Start) => step.key(format!("{id} restarts without the key of {owner}.")),
-            _ if server.key == Some(old) => step.key(format!("By the clock of {id}, the key of {owner} has expired.")),
+            Some(Input::Start) => step.key(text!("{id} restarts without the key of {owner}.")),
+            _ if server.key == Some(old) => step.key(text!("By the clock of {id}, the key of {owner} has expired.")),
             Some(Input::Message { from, message: Msg::Delete(_) }) if *from != owner => {
-                step.key(format!("{from} deletes the key of {owner} on {id}."));
+                step.key(text!("{from} deletes the key of {owner} on {id}."));
             }
             _ => {}
         }
@@ -61,14 +62,14 @@ impl Keys {
         let rival = trusted(world).map(|value| value.client).find(|other| *other != id);
         match (before, stage) {
             (Some(Stage::Asking), Some(Stage::Holding(_))) => {
-                step.routine(format!("{id} gets the lock."));
+                step.routine(text!("{id} gets the lock."));
                 if let Some(rival) = rival {
-                    step.harm(format!("{rival} still trusts its lock, so {id} is a second holder."));
+                    step.harm(text!("{rival} still trusts its lock, so {id} is a second holder."));
                 }
             }
-            (Some(Stage::Asking), Some(Stage::BackingOff)) => step.routine(format!("{id} fails to get the lock.")),
+            (Some(Stage::Asking), Some(Stage::BackingOff)) => step.routine(text!("{id} fails to get the lock.")),
             (Some(Stage::Holding(old)), Some(Stage::Holding(new))) if old < new => {
-                step.routine(format!("The watchdog of {id} extends the lock."));
+                step.routine(text!("The watchdog of {id} extends the lock."));
             }
             _ => {}
         }
@@ -80,7 +81,7 @@ impl Keys {
             (Some(_), None) => Cell::new("waits for the lock", Ink::Quiet),
             (None, None) => Cell::new("idle", Ink::Quiet),
         };
-        step.show(CLIENTS, &id.to_string(), vec![cell]);
+        step.show(CLIENTS, id.to_string(), vec![cell]);
     }
 }
 
@@ -97,8 +98,8 @@ impl Narrator<Msg> for Keys {
         for event in world.history() {
             let HistoryEvent::Return { client, ret: Some(answer), .. } = event else { continue };
             match answer {
-                Answer::Written => step.routine(format!("{client} writes its result, and releases the lock.")),
-                Answer::Expired => step.key(format!("{client} finds that its lock has expired, and does not write.")),
+                Answer::Written => step.routine(text!("{client} writes its result, and releases the lock.")),
+                Answer::Expired => step.key(text!("{client} finds that its lock has expired, and does not write.")),
                 Answer::Busy => {}
             }
         }

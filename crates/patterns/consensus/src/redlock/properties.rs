@@ -7,6 +7,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const ONE_HOLDER: Property = Property::always(
     "one-holder-at-a-time",
@@ -52,7 +53,7 @@ impl Monitor<Msg> for Exclusion {
                 self.latest = Some(value.client);
             }
             if let Some(other) = trusted(world).find(|other| value.client < other.client) {
-                let text = format!("{} and {} both trust the lock", world.name(value.client), world.name(other.client));
+                let text = text!("{} and {} both trust the lock", world.name(value.client), world.name(other.client));
                 findings.violated(&ONE_HOLDER, text);
             }
         }
@@ -60,7 +61,7 @@ impl Monitor<Msg> for Exclusion {
             let HistoryEvent::Return { client, ret: Some(Answer::Written), .. } = event else { continue };
             findings.reached(&DONE);
             if let Some(other) = self.latest.filter(|latest| latest != client) {
-                let text = format!("{} writes, but {} has got the lock since", world.name(*client), world.name(other));
+                let text = text!("{} writes, but {} has got the lock since", world.name(*client), world.name(other));
                 findings.violated(&NO_STALE_WRITE, text);
             }
         }

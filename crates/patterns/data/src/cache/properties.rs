@@ -9,6 +9,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const LEAVES: Property = Property::always(
     "stale-values-leave",
@@ -64,7 +65,7 @@ impl Staleness {
         if world.now().since(healthy_since.max(*since)) > allowed.max(self.allowed(world)) {
             let current = world.confirmed(DATABASE).version(*key, self.config.rows);
             let age = world.now().since(*since);
-            let text = format!(
+            let text = text!(
                 "the cache has kept the old version {cached} of key {key} for {age}, and the database has version {current}"
             );
             findings.violated(&LEAVES, text);

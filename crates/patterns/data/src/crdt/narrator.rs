@@ -11,8 +11,9 @@ use crate::narration::{Once, after_arrivals};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange, has_wrong_clock};
 
@@ -76,8 +77,7 @@ impl Values {
             if self.needs_fresh_reads {
                 step.harm(sentence);
             } else if self.parted.is_some() {
-                let sentence =
-                    format!("{} reads an old value, although a newer write was acknowledged.", success.client);
+                let sentence = text!("{} reads an old value, although a newer write was acknowledged.", success.client);
                 self.once.key(world, step, sentence);
             } else {
                 step.routine(sentence);
@@ -99,27 +99,27 @@ impl Values {
         }
         match exchange.input {
             Input::Start if world.incarnation(node) > 0 && !self.config.durable => {
-                step.key(format!("{node} restarts empty, because it has kept its data only in memory."));
+                step.key(text!("{node} restarts empty, because it has kept its data only in memory."));
             }
             Input::Message { from, message: Msg::Request(number, op) } if exchange.has_counted(UPDATES) => {
                 let Some(&(_, dot)) = replica.sessions.get(&from) else { return };
                 let earlier = self.applied.insert(from, (number, dot)).filter(|old| old.0 == number && old.1 != dot);
                 let survives = |(_, old)| world.running::<Replica>().any(|(_, it)| it.document.seen().contains(old));
                 if earlier.is_some_and(survives) {
-                    step.harm(format!(
+                    step.harm(text!(
                         "{node} has forgotten a request of {from} in its restart, and applies it a second time."
                     ));
                 } else {
-                    step.routine(format!("{node} applies an update of {from}, without asking the other replicas."));
+                    step.routine(text!("{node} applies an update of {from}, without asking the other replicas."));
                 }
                 self.on_update(world, node, dot, step);
                 self.note_set_update(replica, op, dot);
             }
             Input::Message { from, .. } if gained > 1 && self.parted.is_some() => {
-                step.key(format!("{node} gets {gained} updates from {from}, and merges them into its own value."));
+                step.key(text!("{node} gets {gained} updates from {from}, and merges them into its own value."));
             }
             Input::Message { from, .. } if exchange.has_counted(HELD_BACK) => {
-                step.routine(format!("{node} holds back a change from {from}, because it lacks an earlier update."));
+                step.routine(text!("{node} holds back a change from {from}, because it lacks an earlier update."));
             }
             _ => {}
         }
@@ -129,7 +129,7 @@ impl Values {
         let saved = self.savable.extract_if(.., |dot| replica.document.seen().contains(*dot)).count();
         if saved > 0 {
             self.lost -= saved;
-            step.key(format!(
+            step.key(text!(
                 "A late message brings {node} what seemed to be lost in the crash. So that is not lost after all."
             ));
             self.show_totals(step);
@@ -166,13 +166,11 @@ impl Values {
         if let Some((peer, _)) = peers().find(|(_, peer)| peer.document.seen().contains(dot))
             && !std::mem::replace(&mut self.has_reused_dot, true)
         {
-            step.harm(format!(
-                "{node} gives a new update the number of an old one, so {peer} takes it for a duplicate."
-            ));
+            step.harm(text!("{node} gives a new update the number of an old one, so {peer} takes it for a duplicate."));
         }
         if let Some((peer, _)) = peers().find(|(peer, _)| self.parted.is_none() && world.is_cut(node, *peer)) {
             self.parted = Some((node, peer));
-            step.key(format!("{node} cannot reach {peer}, and applies an update anyway. The replicas drift apart."));
+            step.key(text!("{node} cannot reach {peer}, and applies an update anyway. The replicas drift apart."));
         }
     }
 
@@ -184,7 +182,7 @@ impl Values {
             0 => {}
             1 => step.harm("An acknowledged update is lost: the crash has destroyed its last copy."),
             more => {
-                step.harm(format!("{more} acknowledged updates are lost: the crash has destroyed their last copies."))
+                step.harm(text!("{more} acknowledged updates are lost: the crash has destroyed their last copies."))
             }
         }
         self.lost = self.lost.max(lost);
@@ -209,7 +207,7 @@ impl Values {
         }
         let sentence =
             "A clock is wrong, so an earlier write has a later timestamp. The merge keeps the earlier write.";
-        self.once.key(world, step, sentence.to_owned());
+        self.once.key(world, step, sentence.into());
         self.overruled += self.clients.lose(writes, step).len();
         self.show_totals(step);
     }
@@ -225,7 +223,7 @@ impl Values {
             if let Some(place) = self.queries.iter().position(|query| own.read(*query) != twin.read(*query)) {
                 self.queries.swap(0, place);
                 self.has_diverged = true;
-                step.harm(format!("{node} and {peer} count the same updates as received, but their values differ."));
+                step.harm(text!("{node} and {peer} count the same updates as received, but their values differ."));
             }
         }
         let mut pairs = replicas.windows(2).map(|pair| (pair[0].1, pair[1].1));
@@ -260,34 +258,34 @@ impl Values {
                 };
                 cells = queries.clone().zip(own).enumerate().map(cell).collect();
             }
-            step.show(VALUES, &node.to_string(), cells);
+            step.show(VALUES, node.to_string(), cells);
         }
     }
 
     fn show_totals(&self, step: &mut Step) {
-        let mut updates = vec![Cell::new(format!("{} acknowledged", self.acknowledged.len()), Ink::Plain)];
+        let mut updates = vec![Cell::new(text!("{} acknowledged", self.acknowledged.len()), Ink::Plain)];
         if self.lost > 0 {
-            updates.push(Cell::new(format!("{} lost", self.lost), Ink::Wrong));
+            updates.push(Cell::new(text!("{} lost", self.lost), Ink::Wrong));
         }
         if self.overruled > 0 {
-            updates.push(Cell::new(format!("{} lost to a wrong clock", self.overruled), Ink::Wrong));
+            updates.push(Cell::new(text!("{} lost to a wrong clock", self.overruled), Ink::Wrong));
         }
         step.show(CLIENTS, "updates", updates);
         self.clients.show_reads(if self.needs_fresh_reads { Ink::Wrong } else { Ink::Pending }, step);
     }
 }
 
-fn words(query: Op, answer: &Answer) -> String {
+fn words(query: Op, answer: &Answer) -> Text {
     match (query, answer) {
-        (Op::Contains(key), Answer::Contains(true)) => format!("has {key}"),
-        (Op::Contains(key), _) => format!("no {key}"),
-        (Op::Map(op), Answer::Store(keyspace::Answer::Value(Some(value)))) => format!("{} = {value}", op.key()),
-        (Op::Map(op), _) => format!("no {}", op.key()),
+        (Op::Contains(key), Answer::Contains(true)) => text!("has {key}"),
+        (Op::Contains(key), _) => text!("no {key}"),
+        (Op::Map(op), Answer::Store(keyspace::Answer::Value(Some(value)))) => text!("{} = {value}", op.key()),
+        (Op::Map(op), _) => text!("no {}", op.key()),
         (_, Answer::Text(text)) if text.chars().nth(SHOWN_LETTERS).is_some() => {
-            format!("\"{}…\"", String::from_iter(text.chars().take(SHOWN_LETTERS)))
+            text!("\"{}…\"", String::from_iter(text.chars().take(SHOWN_LETTERS)))
         }
-        (_, Answer::Count(count)) => format!("count {count}"),
-        _ => answer.to_string(),
+        (_, Answer::Count(count)) => text!("count {count}"),
+        _ => answer.to_string().into(),
     }
 }
 

@@ -10,7 +10,7 @@ use super::{Answer, Bug, COUNTERS, Config, Data, Op, Replication, study};
 use crate::keyspace::{self, Audit, Guarantee, Load};
 use faultlab_check::{Monitor, Service};
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::engine::{NodeId, Share, Text};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
@@ -136,7 +136,7 @@ impl Pattern for Crdt {
         Tolerance { patience: config.retry, drift: Share::from_ppm(500_000), any_write_lost: false }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         behind(world, core)
     }
 

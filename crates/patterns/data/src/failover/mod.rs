@@ -23,7 +23,7 @@ use crate::replication::properties::lagging;
 use crate::replication::{FAILOVERS, FULL_SYNCS, REFUSALS};
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::engine::{NodeId, Share, Text};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::kit::client::{GIVEN_UP, RETRIES};
@@ -114,7 +114,7 @@ impl Pattern for Failover {
         Tolerance { patience: config.down_after, drift: Share::from_ppm(50_000), any_write_lost: false }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let Some(server) = world.actor::<Server>(NodeId(0)) else { return Vec::new() };
         let tasks = lagging(world, server.config.server_ids()).into_iter().filter(|task| core.contains(&task.node));
         tasks.map(|task| (task.node, task.name)).collect()

@@ -13,6 +13,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
@@ -67,22 +68,22 @@ impl Failovers {
         let surveys = exchange.sent().any(|(_, message)| matches!(message, Msg::Survey(_)));
         let sentence = match exchange.input {
             Input::Timer(_) if term != before => {
-                return step.key(format!("The monitor {monitor} chooses {primary} as the new primary."));
+                return step.key(text!("The monitor {monitor} chooses {primary} as the new primary."));
             }
-            Input::Timer(_) if exchange.has_counted(CANDIDACIES) && has_drifted(world, monitor) => format!(
+            Input::Timer(_) if exchange.has_counted(CANDIDACIES) && has_drifted(world, monitor) => text!(
                 "For {} by its own clock, the monitor {monitor} has had no sign that the primary {primary} works. It calls a vote on a failover.",
                 self.config.down_after
             ),
-            Input::Timer(_) if exchange.has_counted(CANDIDACIES) => format!(
+            Input::Timer(_) if exchange.has_counted(CANDIDACIES) => text!(
                 "For {}, the monitor {monitor} has had no sign that the primary {primary} works. It calls a vote on a failover.",
                 self.config.down_after
             ),
             // It repeats its survey only if the answers so far allow no choice.
             Input::Timer(_) if surveys => {
-                format!("The monitor {monitor} finds no server that it may safely promote, so the failover waits.")
+                text!("The monitor {monitor} finds no server that it may safely promote, so the failover waits.")
             }
             Input::Message { .. } if surveys => {
-                format!("The monitor {monitor} has enough votes, and asks the servers how far their logs go.")
+                text!("The monitor {monitor} has enough votes, and asks the servers how far their logs go.")
             }
             _ => return,
         };
@@ -103,8 +104,8 @@ impl Narrator<Msg> for Failovers {
             && let Input::Message { from, message: Msg::Read(_, key, _) } = exchange.input
         {
             step.routine(match exchange.sent().next() {
-                Some((_, Msg::Behind(_))) => format!("{server} is behind what {from} has seen, and declines its read."),
-                _ => format!("{server} answers the read of {key} by {from}."),
+                Some((_, Msg::Behind(_))) => text!("{server} is behind what {from} has seen, and declines its read."),
+                _ => text!("{server} answers the read of {key} by {from}."),
             });
         }
         self.replicas.step(&self.config, world, step);

@@ -31,10 +31,7 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
             .after_a_crash(),
         Tradeoff::when(config.wait == 0, &["wait"])
             .gives_up(lost, "the primary acknowledges a write that no replica has yet")
-            .cure(intern(&format!(
-                "wait = 1, fencing = true; stale reads become rare only with wait = {}, which is all replicas",
-                config.servers.saturating_sub(1)
-            ))),
+            .cure("wait = 1, fencing = true; stale reads become rare only if `wait` is the number of all replicas"),
         Tradeoff::when(config.wait > 0 && !config.fencing, &["fencing"])
             .gives_up(
                 lost,

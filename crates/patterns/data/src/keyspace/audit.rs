@@ -5,8 +5,10 @@ use super::{Answer, Key, Load, Op, Value};
 use faultlab_check::{Calls, Findings, Interest, LINEARIZABLE, Linearizable, Monitor, Property, Remark, Words};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
+use faultlab_core::engine::Text;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_history::history::{Datum, History};
 use faultlab_history::models::key_value::KeyValue;
 use schemars::JsonSchema;
@@ -62,7 +64,7 @@ pub struct Audit<P: Protocol> {
     /// What the summary says of lost writes.
     loss: &'static str,
     /// The first read that returned several values, in words.
-    siblings: Option<String>,
+    siblings: Option<Text>,
 }
 
 impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
@@ -126,7 +128,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Audit<P> {
     }
 
     /// The property that an anomaly breaks, if it is judged.
-    fn violation(&self, anomaly: Anomaly, world: &World<P>) -> Option<(Property, String)> {
+    fn violation(&self, anomaly: Anomaly, world: &World<P>) -> Option<(Property, Text)> {
         match anomaly {
             Anomaly::Phantom(text) => Some((WRITTEN, text)),
             Anomaly::Stale(text) if self.judges(Guarantee::NoReadIsStale) => Some((FRESH, text)),
@@ -168,11 +170,11 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
                     let ret: Option<Answer> = ret.clone().and_then(|ret| ret.try_into().ok());
                     if let Some(answer) = ret.as_ref().filter(|it| it.values().len() > 1 && self.siblings.is_none()) {
                         let name = &world.info(*client).name;
-                        self.siblings = Some(format!("{name} read the siblings {answer} at {time}"));
+                        self.siblings = Some(text!("{name} read the siblings {answer} at {time}"));
                     }
                     let anomaly = self.ledger.end(place, *outcome, ret.as_ref().map_or(&[], Answer::values), *time);
                     if let Some((claim, text)) = anomaly.and_then(|anomaly| self.violation(anomaly, world)) {
-                        findings.violated(&claim, format!("{} {text}", world.info(*client).name));
+                        findings.violated(&claim, text!("{} {text}", world.info(*client).name));
                     }
                 }
             }
@@ -191,7 +193,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
         if self.judges(Guarantee::Linearizable) {
             // The general check would take siblings for one value that nobody wrote.
             match &self.siblings {
-                Some(read) => findings.broken(LINEARIZABLE, format!("{read}, and a single object has only one value")),
+                Some(read) => findings.broken(LINEARIZABLE, text!("{read}, and a single object has only one value")),
                 None => self.recorder.end(world, findings),
             }
         }
@@ -222,7 +224,7 @@ impl<P: Protocol<Op: TryInto<Op>, Ret: TryInto<Answer>>> Monitor<P> for Audit<P>
         if writes + reads == 0 {
             findings.untested(WRITTEN.name, "no read or write succeeded");
         }
-        let text = format!("{lost} of {writes} acknowledged writes {}, {stale} of {reads} reads stale", self.loss);
+        let text = text!("{lost} of {writes} acknowledged writes {}, {stale} of {reads} reads stale", self.loss);
         let counts = [("acknowledged", writes), ("lost", lost), ("reads", reads), ("stale", stale)];
         findings.remark(Remark::new("Data", text).with_counts(counts));
         self.warn_of_unjudged(findings);

@@ -8,9 +8,10 @@
 
 use super::operation::listed;
 use super::{Key, Op, Value};
-use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::{OrderedMap, Sorting};
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Text, Time};
+use faultlab_core::text;
 use faultlab_history::history::{Datum, History, Operation};
 
 /// What became of the operations of a run.
@@ -67,10 +68,10 @@ fn op_of(history: &History, operation: &Operation) -> Option<Op> {
 
 /// What is wrong, in words.
 pub(super) enum Anomaly {
-    Stale(String),
-    Lost(String),
+    Stale(Text),
+    Lost(Text),
     /// A value that no client wrote, or whose write was refused.
-    Phantom(String),
+    Phantom(Text),
 }
 
 /// The end of a write that is not acknowledged.
@@ -154,14 +155,14 @@ impl Ledger {
         }
         write.refused = outcome == Outcome::Failed;
         (write.refused && write.seen)
-            .then(|| Anomaly::Phantom(format!("reports `{op}` as refused, but a read has returned its value")))
+            .then(|| Anomaly::Phantom(text!("reports `{op}` as refused, but a read has returned its value")))
     }
 
     fn read(&mut self, place: usize, key: Key, values: &[Option<Value>]) -> Option<Anomaly> {
         self.tally.reads += 1;
         let age = match self.age(key, values) {
             Ok(age) => age,
-            Err(phantom) => return Some(Anomaly::Phantom(format!("reads {phantom}"))),
+            Err(phantom) => return Some(Anomaly::Phantom(text!("reads {phantom}"))),
         };
         let register = self.registers.get_mut(&key)?;
         for value in values.iter().filter(|value| value.is_some()) {
@@ -175,18 +176,16 @@ impl Ledger {
         let Write { op, acknowledged_at, .. } = register.missed(age, place).next()?;
         self.tally.stale.push(place);
         let values = listed(values);
-        Some(Anomaly::Stale(format!(
-            "reads {key}={values}, but the later `{op}` was acknowledged at {acknowledged_at}"
-        )))
+        Some(Anomaly::Stale(text!("reads {key}={values}, but the later `{op}` was acknowledged at {acknowledged_at}")))
     }
 
     /// The operations from this place on are newer than all these values. The error describes a value that cannot be there.
-    fn age(&self, key: Key, values: &[Option<Value>]) -> Result<usize, String> {
+    fn age(&self, key: Key, values: &[Option<Value>]) -> Result<usize, Text> {
         values.iter().try_fold(0, |newest: usize, value| {
             let writers = self.writers.get(&(key, *value)).map_or(&[][..], Vec::as_slice);
             let why = if writers.is_empty() { "which no client wrote" } else { "whose write was refused" };
             let age = self.registers[&key].age(*value, writers);
-            age.map(|age| age.max(newest)).ok_or_else(|| format!("{key}={}, {why}", listed(&[*value])))
+            age.map(|age| age.max(newest)).ok_or_else(|| text!("{key}={}, {why}", listed(&[*value])))
         })
     }
 
@@ -217,12 +216,12 @@ impl Ledger {
                     for Write { place, op, acknowledged_at, .. } in register.missed(age, *place) {
                         self.tally.lost.push(*place);
                         let values = listed(values);
-                        anomalies.push(Anomaly::Lost(format!(
+                        anomalies.push(Anomaly::Lost(text!(
                             "`{op}` was acknowledged at {acknowledged_at}, and the store ends with {key}={values}"
                         )));
                     }
                 }
-                Err(phantom) => anomalies.push(Anomaly::Phantom(format!("the store ends with {phantom}"))),
+                Err(phantom) => anomalies.push(Anomaly::Phantom(text!("the store ends with {phantom}"))),
             }
         }
         self.tally.lost.order_by_key(|place| *place);

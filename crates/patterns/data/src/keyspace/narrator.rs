@@ -5,10 +5,11 @@ use super::{Answer, Key, Op, Value};
 use crate::narration::Once;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 pub(crate) const CLIENTS: &str = "What the clients were told";
@@ -17,9 +18,9 @@ pub(crate) struct Success {
     pub(crate) client: NodeId,
     pub(crate) op: Op,
     /// What is wrong with it, if it is a stale read.
-    pub(crate) stale: Option<String>,
+    pub(crate) stale: Option<Text>,
     /// The same, if it misses no acknowledged write, but is older than an earlier read.
-    pub(crate) backward: Option<String>,
+    pub(crate) backward: Option<Text>,
 }
 
 /// Follows the operations of all clients. It judges them with the ledger that the summary uses.
@@ -72,7 +73,7 @@ impl Clients {
                             true => self.unknown += 1,
                             false => self.failures += 1,
                         }
-                        self.once.key(world, step, failure(op, *outcome).to_owned());
+                        self.once.key(world, step, failure(op, *outcome).into());
                     }
                 }
             }
@@ -83,8 +84,8 @@ impl Clients {
     fn succeed(&mut self, client: NodeId, place: usize, op: Op, values: &[Option<Value>], step: &mut Step) -> Success {
         match op {
             Op::Get(key) => return self.read(client, place, key, values, step),
-            Op::Put(key, value) => step.routine(format!("{client} is told that {key} now has the value {value}.")),
-            Op::Delete(key) => step.routine(format!("{client} is told that {key} is deleted.")),
+            Op::Put(key, value) => step.routine(text!("{client} is told that {key} now has the value {value}.")),
+            Op::Delete(key) => step.routine(text!("{client} is told that {key} is deleted.")),
         }
         self.written.insert(op.key());
         Success { client, op, stale: None, backward: None }
@@ -94,26 +95,26 @@ impl Clients {
         let found = listed(values.iter().copied());
         let stale = self.ledger.missed(key, values, place).first().map(|(_, missed)| match (&found, missed) {
             (Some(old), Op::Put(_, new)) => {
-                format!("{client} reads the old value {old} of {key}, although the newer value {new} was acknowledged.")
+                text!("{client} reads the old value {old} of {key}, although the newer value {new} was acknowledged.")
             }
             (None, Op::Put(_, new)) => {
-                format!("{client} finds no value for {key}, although the value {new} was acknowledged.")
+                text!("{client} finds no value for {key}, although the value {new} was acknowledged.")
             }
-            _ => format!("{client} reads an old value of {key}, although its deletion was acknowledged."),
+            _ => text!("{client} reads an old value of {key}, although its deletion was acknowledged."),
         });
         let earlier = self.last_reads.get(&key).filter(|(from, _)| *from <= place && stale.is_none());
         let backward = earlier.filter(|(_, value)| self.ledger.is_older(key, values, *value)).map(|(_, value)| {
-            format!(
+            text!(
                 "An earlier read of {key} has returned the value {value}, but {client} now reads the state before it."
             )
         });
         if stale.is_none() && backward.is_none() {
             step.routine(match found {
-                Some(found) if values.iter().flatten().count() > 1 => format!(
+                Some(found) if values.iter().flatten().count() > 1 => text!(
                     "{client} reads {key}, and gets {found}. These are siblings: the store has kept concurrent writes side by side."
                 ),
-                Some(found) => format!("{client} reads {key}, and gets {found}."),
-                None => format!("{client} reads {key}, and finds no value."),
+                Some(found) => text!("{client} reads {key}, and gets {found}."),
+                None => text!("{client} reads {key}, and finds no value."),
             });
         }
         if let [Some(value)] = *values {
@@ -140,12 +141,12 @@ impl Clients {
         match writes[..] {
             [] => {}
             [(_, Op::Put(key, value))] => {
-                step.harm(format!("The acknowledged value {value} of {key} is lost."));
+                step.harm(text!("The acknowledged value {value} of {key} is lost."));
             }
             [(_, op)] => {
-                step.harm(format!("The acknowledged deletion of {} is lost: an older value remains.", op.key()));
+                step.harm(text!("The acknowledged deletion of {} is lost: an older value remains.", op.key()));
             }
-            _ => step.harm(format!("{} acknowledged writes are lost: no replica has them any more.", writes.len())),
+            _ => step.harm(text!("{} acknowledged writes are lost: no replica has them any more.", writes.len())),
         }
         writes
     }
@@ -168,9 +169,9 @@ impl Clients {
         writes.retain(|(place, _)| *place > newest || !self.lost.remove(place));
         step.key(match value {
             Some(value) => {
-                format!("The value {value} of {key} is not lost after all: a late copy has reached a replica.")
+                text!("The value {value} of {key} is not lost after all: a late copy has reached a replica.")
             }
-            None => format!("The deletion of {key} is not lost after all: the older value is gone now."),
+            None => text!("The deletion of {key} is not lost after all: the older value is gone now."),
         });
         writes.is_empty()
     }
@@ -179,17 +180,17 @@ impl Clients {
     pub(crate) fn show(&self, more: Option<Cell>, step: &mut Step) {
         let mut writes = Vec::new();
         if self.ledger.tally.acknowledged > 0 {
-            writes.push(Cell::new(format!("{} acknowledged", self.ledger.tally.acknowledged), Ink::Plain));
+            writes.push(Cell::new(text!("{} acknowledged", self.ledger.tally.acknowledged), Ink::Plain));
         }
         writes.extend(more);
         if !self.lost.is_empty() {
-            writes.push(Cell::new(format!("{} lost", self.lost.len()), Ink::Wrong));
+            writes.push(Cell::new(text!("{} lost", self.lost.len()), Ink::Wrong));
         }
         step.show(CLIENTS, "writes", writes);
         self.show_reads(Ink::Wrong, step);
-        let failures = (self.failures > 0).then(|| Cell::new(format!("{} failed", self.failures), Ink::Pending));
+        let failures = (self.failures > 0).then(|| Cell::new(text!("{} failed", self.failures), Ink::Pending));
         let unknown =
-            (self.unknown > 0).then(|| Cell::new(format!("{} with unknown outcome", self.unknown), Ink::Pending));
+            (self.unknown > 0).then(|| Cell::new(text!("{} with unknown outcome", self.unknown), Ink::Pending));
         step.show(CLIENTS, "requests", failures.into_iter().chain(unknown).collect());
     }
 
@@ -197,19 +198,19 @@ impl Clients {
         let tally = &self.ledger.tally;
         let mut reads = Vec::new();
         if tally.reads > 0 {
-            reads.push(Cell::new(format!("{} answered", tally.reads), Ink::Plain));
+            reads.push(Cell::new(text!("{} answered", tally.reads), Ink::Plain));
         }
         if !tally.stale.is_empty() {
-            reads.push(Cell::new(format!("{} stale", tally.stale.len()), ink_of_stale));
+            reads.push(Cell::new(text!("{} stale", tally.stale.len()), ink_of_stale));
         }
         step.show(CLIENTS, "reads", reads);
     }
 }
 
 /// The values without the deletions, as in `7, 9`; `None` if that leaves none.
-pub(crate) fn listed(values: impl Iterator<Item = Option<Value>>) -> Option<String> {
+pub(crate) fn listed(values: impl Iterator<Item = Option<Value>>) -> Option<Text> {
     let words: Vec<_> = values.flatten().map(|value| value.to_string()).collect();
-    (!words.is_empty()).then(|| words.join(", "))
+    (!words.is_empty()).then(|| Text::join(words, ", "))
 }
 
 /// It names no client, so that an outage is not told once for each of them.

@@ -9,7 +9,7 @@ use super::{Bug, COUNTERS, Config, studies, vary};
 use crate::keyspace::{Audit, Guarantee, Load, Op};
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::engine::{NodeId, Share, Text};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
@@ -109,7 +109,7 @@ impl Pattern for Quorum {
         Tolerance { patience: config.timeout, drift: Share::from_ppm(100_000), any_write_lost: false }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         properties::unsettled(world, core)
     }
 

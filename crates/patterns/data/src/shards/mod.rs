@@ -37,7 +37,7 @@ use crate::keyspace::{Load, Op};
 use crate::replication::{FAILOVERS, FULL_SYNCS, REFUSALS};
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::engine::{NodeId, Share, Text};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::kit::client::{GIVEN_UP, RETRIES};
@@ -150,7 +150,7 @@ impl Pattern for Shards {
         Tolerance { patience: config.node_timeout, drift: Share::from_ppm(50_000), any_write_lost: false }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let Some(server) = world.actor::<Server>(NodeId(0)) else { return Vec::new() };
         let tasks = properties::unfinished(&server.config, world).into_iter().filter(|task| core.contains(&task.node));
         tasks.map(|task| (task.node, task.name)).collect()

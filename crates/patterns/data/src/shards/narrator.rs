@@ -16,6 +16,7 @@ use faultlab_core::actor::{Actor, Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
@@ -71,11 +72,11 @@ impl Slots {
         }
         let before = std::mem::replace(&mut self.map.layout, layout.clone());
         if let Some(Migration { first, last, to, .. }) = before.migration {
-            step.key(format!("The move ends, and slots {first} to {last} now belong to shard {}.", to + 1));
+            step.key(text!("The move ends, and slots {first} to {last} now belong to shard {}.", to + 1));
             self.replicas.recount();
         }
         if let Some(Migration { first, last, from, to }) = layout.migration {
-            step.key(format!("Slots {first} to {last} begin to move from shard {} to shard {}.", from + 1, to + 1));
+            step.key(text!("Slots {first} to {last} begin to move from shard {} to shard {}.", from + 1, to + 1));
         }
     }
 
@@ -89,13 +90,13 @@ impl Slots {
         let starts = finished_exchange(world).is_some_and(|(_, exchange)| exchange.input == Input::Start);
         let failed = map.primaries().find(|primary| self.config.full_coverage && server.has_failed(*primary));
         step.key(match failed {
-            _ if !is_stopped => format!("{node} serves requests again."),
-            _ if !self.config.gossips() => format!("{node} has no lease from the controllers, so it refuses requests."),
-            _ if starts => format!("{node} may have been replaced while it was down, so it refuses requests at first."),
+            _ if !is_stopped => text!("{node} serves requests again."),
+            _ if !self.config.gossips() => text!("{node} has no lease from the controllers, so it refuses requests."),
+            _ if starts => text!("{node} may have been replaced while it was down, so it refuses requests at first."),
             Some(failed) => {
-                format!("{node} refuses all requests, because the shard of {failed} has no working primary.")
+                text!("{node} refuses all requests, because the shard of {failed} has no working primary.")
             }
-            None => format!("{node} has lost contact with the majority of the primaries, so it refuses requests."),
+            None => text!("{node} has lost contact with the majority of the primaries, so it refuses requests."),
         });
     }
 
@@ -103,21 +104,21 @@ impl Slots {
         if let Input::Message { from, .. } = exchange.input
             && exchange.has_counted(KEYS_MIGRATED)
         {
-            step.routine(format!("{node} takes over a batch of keys from {from}."));
+            step.routine(text!("{node} takes over a batch of keys from {from}."));
         }
         for (to, message) in exchange.sent() {
             let sentence = match message {
                 Msg::Fail(silent) => {
-                    format!("A majority of the primaries gets no answer from {silent}, so it is marked as failed.")
+                    text!("A majority of the primaries gets no answer from {silent}, so it is marked as failed.")
                 }
                 Msg::RequestVote(Term { primary, .. }, _) => {
-                    format!("{node} asks the other primaries for their votes, to replace {primary}.")
+                    text!("{node} asks the other primaries for their votes, to replace {primary}.")
                 }
                 Msg::Call(Call::Response(_, Reply::Ask(target, _))) => {
-                    format!("{node} sends clients on to {target} for the moving keys that it does not have.")
+                    text!("{node} sends clients on to {target} for the moving keys that it does not have.")
                 }
                 Msg::Call(Call::Response(_, Reply::Moved(owner))) => {
-                    step.routine(format!("{node} does not serve this key, and redirects {to} to {owner}."));
+                    step.routine(text!("{node} does not serve this key, and redirects {to} to {owner}."));
                     continue;
                 }
                 _ => continue,
@@ -132,7 +133,7 @@ impl Slots {
         };
         if server.has_failed(primary) && !server.is_fresh(world.steady_clock(node)) {
             let sentence =
-                format!("{node} is not allowed to replace {primary}, because it cannot tell that its data is recent.");
+                text!("{node} is not allowed to replace {primary}, because it cannot tell that its data is recent.");
             self.once.key(world, step, sentence);
         }
     }
@@ -140,17 +141,17 @@ impl Slots {
     fn follow_controller(&mut self, world: &World<Msg>, node: NodeId, controller: &Controller, step: &mut Step) {
         if controller.role() != "leader" {
             if self.leaders.remove(&node) && world.is_up(node) {
-                step.key(format!("{node} no longer leads the controllers."));
+                step.key(text!("{node} no longer leads the controllers."));
             }
         } else if self.leaders.insert(node) {
-            step.key(format!("The controllers elect {node} as their leader."));
+            step.key(text!("The controllers elect {node} as their leader."));
         }
         for (known, chosen) in self.map.terms.iter_mut().zip(&controller.core.machine().terms) {
             if chosen > known {
                 let (old, new) = (known.primary, chosen.primary);
                 step.key(match has_drifted(world, node) {
-                    true => format!("By the clock of {node}, the lease of {old} has run out. The controllers choose {new} to replace it."),
-                    false => format!("The lease of {old} has run out, so the controllers choose {new} to replace it."),
+                    true => text!("By the clock of {node}, the lease of {old} has run out. The controllers choose {new} to replace it."),
+                    false => text!("The lease of {old} has run out, so the controllers choose {new} to replace it."),
                 });
                 *known = *chosen;
             }

@@ -25,7 +25,7 @@ pub use message::Msg;
 
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share, Span};
+use faultlab_core::engine::{NodeId, Share, Span, Text};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
@@ -174,7 +174,7 @@ impl Pattern for Gossip {
         Tolerance { patience: config.probe_interval, drift: Share::from_ppm(100_000), any_write_lost: true }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         properties::unsettled(world, core)
     }
 

@@ -9,6 +9,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::kit::Fixed;
 use faultlab_scenario::{Narrator, finished_exchange};
@@ -89,20 +90,20 @@ impl Story {
         step.trouble(node, is_liar.then_some("lies"));
         if client.is_training() {
             if self.training.insert(node) {
-                step.routine(format!("{node} gets the model, and trains it on its own data."));
+                step.routine(text!("{node} gets the model, and trains it on its own data."));
             }
         } else if self.training.remove(&node) {
             match exchange.input {
                 Input::Timer(_) if is_liar && self.told.insert((node, Habit::Lies)) => {
                     let factor = self.federation.config.lie.get();
-                    step.key(format!(
+                    step.key(text!(
                         "{node} lies: it multiplies what it has learned by {factor}, and sends that as its update."
                     ));
                 }
-                Input::Timer(_) if is_liar => step.routine(format!("{node} sends another false update.")),
-                Input::Timer(_) => step.routine(format!("{node} has trained the model, and sends its update.")),
-                Input::Start => step.key(format!("{node} restarts, and has lost its unfinished training.")),
-                _ => step.routine(format!("{node} abandons its training, because a later round has begun.")),
+                Input::Timer(_) if is_liar => step.routine(text!("{node} sends another false update.")),
+                Input::Timer(_) => step.routine(text!("{node} has trained the model, and sends its update.")),
+                Input::Start => step.key(text!("{node} restarts, and has lost its unfinished training.")),
+                _ => step.routine(text!("{node} abandons its training, because a later round has begun.")),
             }
         }
     }
@@ -122,7 +123,7 @@ impl Story {
                     && self.told.insert((from, Habit::HoldsUp))
                 {
                     let (wait, usual) = (millis(wait), millis(usual));
-                    step.key(format!("The server has waited {wait} for the update of {from}. Half of the clients had answered after {usual}."));
+                    step.key(text!("The server has waited {wait} for the update of {from}. Half of the clients had answered after {usual}."));
                 }
             }
             Input::Timer(Timer::Deadline) => self.tell_deadline(step),
@@ -141,9 +142,9 @@ impl Story {
         let sentence = match missing.len() {
             0 => return,
             1..=MOST_NAMES => {
-                format!("The deadline of round {round} passes without an update from {}.", missing.join(", "))
+                text!("The deadline of round {round} passes without an update from {}.", missing.join(", "))
             }
-            count => format!("The deadline of round {round} passes, and {count} updates are missing."),
+            count => text!("The deadline of round {round} passes, and {count} updates are missing."),
         };
         if is_news { step.key(sentence) } else { step.routine(sentence) }
     }
@@ -153,17 +154,14 @@ impl Story {
         for (client, job) in &after.used {
             self.told.remove(&(*client, Habit::MissesDeadlines));
             if config.buffer.is_none() && job.round < round {
-                step.harm(format!(
-                    "The server counts an update of {client} from round {} in round {round}.",
-                    job.round
-                ));
+                step.harm(text!("The server counts an update of {client} from round {} in round {round}.", job.round));
             }
         }
         let is_missing = |client: &&NodeId| after.used.iter().all(|(used, _)| used != *client);
         if config.secure == Secure::Masks
             && let Some(client) = self.round.asked.keys().find(is_missing)
         {
-            step.harm(format!("The masks that hide the updates do not cancel without the update of {client}. They stay in the sum, and turn the model into noise."));
+            step.harm(text!("The masks that hide the updates do not cancel without the update of {client}. They stay in the sum, and turn the model into noise."));
         }
     }
 
@@ -172,30 +170,29 @@ impl Story {
         let percent = 100 * score.right / score.tested.max(1);
         let version = after.version;
         self.version = version;
-        step.routine(format!(
+        step.routine(text!(
             "The server combines the updates into model {version}, which gets {percent}% of the test examples right."
         ));
         let has_lies = after.used.iter().any(|(client, _)| self.federation.config.is_liar(*client));
         if !after.model.is_finite() || !score.loss.is_finite() || score.loss > 20.0 * self.untrained_loss {
             if std::mem::replace(&mut self.damage, Damage::Diverged) < Damage::Diverged {
-                step.harm(format!("Model {version} has diverged: its error is out of all bounds. It gets {percent}% of the test examples right."));
+                step.harm(text!("Model {version} has diverged: its error is out of all bounds. It gets {percent}% of the test examples right."));
             }
         } else if score.loss <= self.untrained_loss {
             self.damage = Damage::None;
         } else if has_lies && self.damage == Damage::None {
             self.damage = Damage::Poisoned;
-            step.harm(format!("The server has mixed false updates into model {version}, which is worse than an untrained one. It gets {percent}% of the test examples right."));
+            step.harm(text!("The server has mixed false updates into model {version}, which is worse than an untrained one. It gets {percent}% of the test examples right."));
         }
         let ink = if self.damage == Damage::None { Ink::Plain } else { Ink::Wrong };
-        let cells =
-            vec![Cell::new(format!("model {version}"), Ink::Plain), Cell::new(format!("accuracy {percent}%"), ink)];
+        let cells = vec![Cell::new(text!("model {version}"), Ink::Plain), Cell::new(text!("accuracy {percent}%"), ink)];
         step.show(MODEL, "latest", cells);
         if self.federation.is_finished(after) {
             step.key(match score.worst {
-                (class, 0) if self.damage == Damage::None => format!(
+                (class, 0) if self.damage == Damage::None => text!(
                     "Training ends. The model gets {percent}% of the test examples right, but never recognises class {class}."
                 ),
-                _ => format!("Training ends. The model gets {percent}% of the test examples right."),
+                _ => text!("Training ends. The model gets {percent}% of the test examples right."),
             });
         }
     }
@@ -208,8 +205,8 @@ impl Story {
         let lost = std::mem::replace(&mut self.version, version);
         self.damage = Damage::None;
         let sentence = match version {
-            0 => format!("The server loses model {lost} in the crash, and has only the untrained model."),
-            _ => format!("The server loses model {lost} in the crash, and is back at model {version}."),
+            0 => text!("The server loses model {lost} in the crash, and has only the untrained model."),
+            _ => text!("The server loses model {lost} in the crash, and is back at model {version}."),
         };
         // Only a disk that is wiped, or has lied, loses a model that the clients have seen.
         let is_harm = world.rollbacks(SERVER) > 0;
@@ -218,8 +215,8 @@ impl Story {
         } else {
             step.key(sentence)
         }
-        let loss = Cell::new(format!("model {lost} was lost"), if is_harm { Ink::Wrong } else { Ink::Pending });
-        step.show(MODEL, "latest", vec![Cell::new(format!("model {version}"), Ink::Plain), loss]);
+        let loss = Cell::new(text!("model {lost} was lost"), if is_harm { Ink::Wrong } else { Ink::Pending });
+        step.show(MODEL, "latest", vec![Cell::new(text!("model {version}"), Ink::Plain), loss]);
     }
 
     fn follow_server(&mut self, exchange: &Exchange<Msg>, world: &World<Msg>, step: &mut Step) {

@@ -12,8 +12,9 @@ use super::{Bug, COUNTERS, studies, vary};
 use faultlab_check::{Deadline, Monitor, Service};
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
-use faultlab_core::engine::{NodeId, Share, Span};
+use faultlab_core::engine::{NodeId, Share, Span, Text};
 use faultlab_core::sim::{Cluster, World, workload};
+use faultlab_core::text;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
@@ -172,13 +173,13 @@ impl Pattern for Configuration {
     }
 
     /// Instances that do not run the revision that is meant for all.
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let Some(book) = &world.node(super::message::FIRST).disk().book else { return Vec::new() };
         let newest = book.latest();
         let waits = |node: &NodeId| {
             let instance = world.actor::<Instance>(*node)?;
             let lags = instance.newest() < newest.version && newest.quality() != Quality::Malformed;
-            lags.then(|| (*node, format!("waits for {}", newest.version)))
+            lags.then(|| (*node, text!("waits for {}", newest.version)))
         };
         core.iter().filter_map(waits).collect()
     }

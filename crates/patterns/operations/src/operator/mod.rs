@@ -28,7 +28,7 @@ mod workload;
 
 use faultlab_check::{Deadline, Monitor, Service};
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share, Span, SpanRange};
+use faultlab_core::engine::{NodeId, Share, Span, SpanRange, Text};
 use faultlab_core::sim::{Cluster, World, workload as load};
 use faultlab_scenario::Gauge;
 use faultlab_scenario::drawing::Drawing;
@@ -334,7 +334,7 @@ impl Pattern for ControlPlane {
         Tolerance { patience, drift: Share::from_ppm(150_000), any_write_lost: false }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let missing = properties::unfinished(&world.confirmed(message::STORE).catalog);
         missing.filter(|_| core.contains(&message::STORE)).map(|(_, text)| (message::STORE, text)).into_iter().collect()
     }

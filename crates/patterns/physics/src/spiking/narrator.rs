@@ -8,6 +8,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -46,13 +47,11 @@ impl Story {
         let Input::Message { message: Msg::Spikes { core, .. }, .. } = exchange.input else { return };
         let source = NodeId(core as u32);
         if exchange.has_counted(DROPPED) && self.told.insert((node, Condition::Overflows)) {
-            step.key(format!("The queue of {node} is full, so it drops spikes of {source}."));
+            step.key(text!("The queue of {node} is full, so it drops spikes of {source}."));
         } else if exchange.has_counted(LATE) && self.told.insert((source, Condition::IsLate)) {
-            step.key(format!(
-                "Spikes of {source} reach {node} after the step in which they were due, so it drops them."
-            ));
+            step.key(text!("Spikes of {source} reach {node} after the step in which they were due, so it drops them."));
         } else if exchange.has_counted(EARLY) && self.told.insert((node, Condition::IsEarly)) {
-            step.key(format!("{node} is so far behind {source} that it cannot store its spikes, and drops them."));
+            step.key(text!("{node} is so far behind {source} that it cannot store its spikes, and drops them."));
         }
     }
 
@@ -68,7 +67,7 @@ impl Story {
                 if matters && (self.told.insert((source, Condition::HoldsUp)) || is_record) {
                     pace.longest = pace.longest.max(waited);
                     let waited = Span::from_micros(waited.as_nanos().div_ceil(1_000));
-                    step.key(format!(
+                    step.key(text!(
                         "{node} could not go on for {waited}, because it had to wait for the spikes of {source}."
                     ));
                 }
@@ -87,7 +86,7 @@ impl Story {
         {
             self.told.insert((node, Condition::FiresWrongly));
             step.trouble(node, Some("fires wrong spikes"));
-            step.harm(format!("The result is wrong: in step {number}, {node} fires other spikes than the same network does on a single core."));
+            step.harm(text!("The result is wrong: in step {number}, {node} fires other spikes than the same network does on a single core."));
         }
     }
 }
@@ -107,13 +106,13 @@ impl Narrator<Msg> for Story {
             Input::Start if world.incarnation(node) > 0 => {
                 self.paces.insert(node, Pace { resumed: world.now(), ..Pace::default() });
                 self.told.remove(&(node, Condition::FiresWrongly));
-                step.trouble(node, None);
-                step.key(format!("{node} restarts, and computes everything again from step 0."));
+                step.trouble(node, None::<&str>);
+                step.key(text!("{node} restarts, and computes everything again from step 0."));
             }
             Input::Timer(Timer::Step) => self.check_spikes(node, core, step),
             Input::Timer(Timer::Retry) => {
                 if let Some(source) = core.awaited().filter(|_| self.told.insert((node, Condition::Asks))) {
-                    step.key(format!("{node} still lacks spikes of {source}, and asks for them directly."));
+                    step.key(text!("{node} still lacks spikes of {source}, and asks for them directly."));
                 }
             }
             _ => {}

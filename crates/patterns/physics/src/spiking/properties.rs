@@ -7,6 +7,7 @@ use super::{Config, DROPPED, EARLY, LATE, Synchronisation};
 use faultlab_check::{Findings, Monitor, Property, Remark, Task};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::{KindCounts, Stats, World};
+use faultlab_core::text;
 
 const ON_TIME: Property = Property::always(
     "spikes-apply-once",
@@ -71,14 +72,13 @@ impl Spikes {
     fn check_input(&self, name: &str, core: &Core, step: Step, findings: &mut Findings) {
         let delay = self.config.steps(self.config.delay);
         if let Some((fired_at, _)) = core.input().iter().find(|(fired_at, _)| fired_at + delay != step) {
-            let seen =
-                format!("{name} applied spikes of step {fired_at} in step {step}, and the delay is {delay} steps");
+            let seen = text!("{name} applied spikes of step {fired_at} in step {step}, and the delay is {delay} steps");
             return findings.violated(&ON_TIME, seen);
         }
         let mut sources: Vec<u32> = core.input().iter().flat_map(|(_, fired)| fired.0.iter().copied()).collect();
         sources.sort_unstable();
         if let Some(twice) = sources.windows(2).find(|pair| pair[0] == pair[1]) {
-            findings.violated(&ON_TIME, format!("{name} applied a spike of neuron {} twice in step {step}", twice[0]));
+            findings.violated(&ON_TIME, text!("{name} applied a spike of neuron {} twice in step {step}", twice[0]));
         }
     }
 
@@ -88,8 +88,7 @@ impl Spikes {
         for neuron in fired {
             let last = self.last_spikes[*neuron as usize].replace(step);
             if let Some(last) = last.filter(|last| step - last <= self.config.steps(self.config.refractory)) {
-                findings
-                    .violated(&REFRACTORY, format!("neuron {neuron} of {name} fired in the steps {last} and {step}"));
+                findings.violated(&REFRACTORY, text!("neuron {neuron} of {name} fired in the steps {last} and {step}"));
             }
         }
         let expected = self.reference.fired(step, core.range());
@@ -101,7 +100,7 @@ impl Spikes {
         let differences: Vec<_> = extra.chain(missing).collect();
         if let Some((neuron, here, there)) = differences.first().filter(|_| self.wrong == 0) {
             let time = self.config.step.times(step + 1);
-            let seen = format!("neuron {neuron} of {name} {here} in step {step} ({time}), but on one core it {there}");
+            let seen = text!("neuron {neuron} of {name} {here} in step {step} ({time}), but on one core it {there}");
             findings.violated(&EQUAL, seen);
         }
         differences.len() as u64
@@ -196,5 +195,5 @@ fn has_lost_spikes(stats: &Stats) -> bool {
 /// The core that is furthest behind. All that it needs has been computed, so it must advance.
 pub(super) fn slowest(world: &World<Msg>) -> Vec<Task> {
     let last = cores(world).min_by_key(|(_, core)| core.step());
-    last.map(|(id, core)| Task::new(id, format!("is at step {}", core.step()))).into_iter().collect()
+    last.map(|(id, core)| Task::new(id, text!("is at step {}", core.step()))).into_iter().collect()
 }

@@ -7,8 +7,9 @@ use super::validator_set::Conduct;
 use super::{Config, NIL_PREVOTES};
 use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::kit::identity::Identity;
 use faultlab_scenario::{Narrator, finished_exchange};
@@ -66,8 +67,8 @@ impl Story {
         match self.config.conduct(Identity(first.0)) {
             Conduct::Twins if node == first => step.trouble(node, Some("liar with a twin")),
             Conduct::Twins => {
-                step.trouble(node, Some(&format!("lying twin of {first}")));
-                step.key(format!(
+                step.trouble(node, Some(text!("lying twin of {first}")));
+                step.key(text!(
                     "{first} is a liar. Its twin {node} signs with the same key, so it can vote both ways."
                 ));
             }
@@ -76,7 +77,7 @@ impl Story {
         }
     }
 
-    fn tell_delay(&mut self, (height, round): (Height, Round), delay: Delay, sentence: String, step: &mut Step) {
+    fn tell_delay(&mut self, (height, round): (Height, Round), delay: Delay, sentence: Text, step: &mut Step) {
         if self.delays.insert((height, round, delay)) { step.key(sentence) } else { step.routine(sentence) }
     }
 
@@ -101,31 +102,30 @@ impl Story {
         }
         if *input == Input::Start {
             if std::mem::replace(&mut seen.rollbacks, world.rollbacks(node)) < seen.rollbacks {
-                step.key(format!("{node} restarts without writes that its disk had confirmed. It may have forgotten what it has signed and committed."));
+                step.key(text!("{node} restarts without writes that its disk had confirmed. It may have forgotten what it has signed and committed."));
             }
             return;
         }
         if height > before.0 {
-            step.routine(format!("{node} commits block {}. Next it is the turn of {proposer} to propose.", height - 1));
+            step.routine(text!("{node} commits block {}. Next it is the turn of {proposer} to propose.", height - 1));
         } else if round > before.1 {
-            let sentence = format!(
+            let sentence = text!(
                 "{node} has no agreement on block {height} yet, and begins round {round}. It is the turn of {proposer} to propose."
             );
             self.tell_delay(position, Delay::NewRound, sentence, step);
         }
         if self.nil_prevotes > nil_prevotes && *input == Input::Timer(Timer::Propose) {
-            let sentence = format!(
+            let sentence = text!(
                 "{node} gets no acceptable proposal from {proposer} in time, and votes for no block in round {round}."
             );
             self.tell_delay(position, Delay::NoProposal, sentence, step);
         } else if self.nil_prevotes > nil_prevotes {
-            let sentence = format!(
-                "{node} is locked on another block, so it refuses the proposal of {proposer} in round {round}."
-            );
+            let sentence =
+                text!("{node} is locked on another block, so it refuses the proposal of {proposer} in round {round}.");
             self.tell_delay(position, Delay::Locked, sentence, step);
         }
         if is_locked && !was_locked {
-            step.routine(format!("{node} counts enough prevotes for a proposal for block {height}, and locks on it."));
+            step.routine(text!("{node} counts enough prevotes for a proposal for block {height}, and locks on it."));
         }
         if *input == Input::Timer(Timer::Gossip) {
             self.tell_shortage(node, world, step);
@@ -141,7 +141,7 @@ impl Story {
             && self.delays.insert((height, round, Delay::TooFewVotes { power }))
         {
             let total = self.evidence.set.total();
-            step.key(format!("{node} is stuck at block {height}. It has votes with {power} of {total} units of voting power, and needs more than two thirds."));
+            step.key(text!("{node} is stuck at block {height}. It has votes with {power} of {total} units of voting power, and needs more than two thirds."));
         }
     }
 
@@ -152,13 +152,13 @@ impl Story {
         }
         let node = NodeId(conviction.validator().0);
         let sentence = match (conviction.offence, conviction.second.step) {
-            (Offence::Amnesia, _) => format!(
+            (Offence::Amnesia, _) => text!(
                 "{node} has voted against its own lock in round {round} of block {height}. Its signatures prove it."
             ),
-            (_, message::Step::Propose) => format!(
+            (_, message::Step::Propose) => text!(
                 "The key of {node} has signed two different proposals in round {round} of block {height}. That counts as proof of lying."
             ),
-            _ => format!(
+            _ => text!(
                 "The key of {node} has signed two different votes in one step of round {round} of block {height}. That counts as proof of lying."
             ),
         };
@@ -177,19 +177,19 @@ impl Story {
         let (first_block, first) = *self.chain.entry(height).or_insert((block, node));
         if is_first && self.delays.range((height, 0, Delay::NoProposal)..).next().is_some_and(|it| it.0 == height) {
             step.key(match height {
-                1 => format!("The chain begins at last: {node} has committed block 1."),
-                _ => format!("The chain grows again: {node} has committed block {height}."),
+                1 => text!("The chain begins at last: {node} has committed block 1."),
+                _ => text!("The chain grows again: {node} has committed block {height}."),
             });
         }
         if first_block != block {
             self.has_forked = true;
-            step.harm(format!(
+            step.harm(text!(
                 "The chain has forked: {first} and {node} have committed different versions of block {height}."
             ));
             let convicted: OrderedSet<_> =
                 self.evidence.convictions(height).iter().map(Conviction::validator).collect();
             for validator in &convicted {
-                step.key(format!("The signed votes convict {} of its part in the fork.", NodeId(validator.0)));
+                step.key(text!("The signed votes convict {} of its part in the fork.", NodeId(validator.0)));
             }
         }
     }

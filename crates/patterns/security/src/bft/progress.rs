@@ -10,6 +10,7 @@ use super::validator_set::{Conduct, ValidatorSet};
 use faultlab_check::{Findings, Interest, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::kit::identity::Identity;
 
 const GROWS: Property = Property::always(
@@ -84,7 +85,7 @@ impl Progress {
         let waited = now.since(watch.moved);
         if waited > world.on_slowest_clock(timeouts) + self.repair_time(world) {
             let text =
-                format!("{} has been in round {round} of height {height} for {waited} without any fault", name(last));
+                text!("{} has been in round {round} of height {height} for {waited} without any fault", name(last));
             findings.violated(&GROWS, text);
         }
 
@@ -94,10 +95,10 @@ impl Progress {
         watch.first_fair = Some(first).filter(|first| is_repaired && self.timeouts_suffice(world, *first));
         let has_proposed = |id: &Identity| (first..round).any(|round| self.set.proposer(height, round) == *id);
         if watch.first_fair.is_some() && self.timeouts_suffice(world, round) && live.iter().all(has_proposed) {
-            let rounds = format!("rounds {first} to {} of height {height}", round - 1);
+            let rounds = text!("rounds {first} to {} of height {height}", round - 1);
             findings.violated(
                 &GROWS,
-                format!("every correct validator has proposed in {rounds}, without a fault or a block"),
+                text!("every correct validator has proposed in {rounds}, without a fault or a block"),
             );
         }
         Some(watch)

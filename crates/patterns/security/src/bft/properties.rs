@@ -8,8 +8,9 @@ use super::validator_set::Conduct;
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::printable::count;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::kit::identity::{Identity, Signed};
 
 const AGREEMENT: Property = Property::always(
@@ -103,7 +104,7 @@ impl Safety {
         let proposer = self.evidence.set.proposer(height, round);
         let slot = (height, round, Step::Propose);
         if !self.evidence.log.votes(slot, Some(block)).any(|proposal| proposal.signer() == proposer) {
-            let text = format!("{} commits block {block:?}, which {} did not propose", node_name(node), name(proposer));
+            let text = text!("{} commits block {block:?}, which {} did not propose", node_name(node), name(proposer));
             findings.violated(&VALIDITY, text);
         }
         if self.fork.is_some() {
@@ -120,7 +121,7 @@ impl Safety {
             }
             Some((first, other)) if first.block != block => {
                 let (other, node) = (node_name(*other), node_name(node));
-                let text = format!(
+                let text = text!(
                     "at height {height}, {other} commits block {:?} and {node} commits block {block:?}",
                     first.block
                 );
@@ -135,7 +136,7 @@ impl Safety {
         self.fork = Some(height);
         self.convicted = self.evidence.convictions(height).iter().map(|conviction| conviction.validator()).collect();
         if self.convicted_power() * 3 < self.evidence.set.total() {
-            findings.violated(&ACCOUNTABLE, format!("height {height} has forked, and {}", self.verdict()));
+            findings.violated(&ACCOUNTABLE, text!("height {height} has forked, and {}", self.verdict()));
         }
     }
 
@@ -143,13 +144,13 @@ impl Safety {
         self.evidence.set.power(self.convicted.iter().copied())
     }
 
-    fn verdict(&self) -> String {
+    fn verdict(&self) -> Text {
         if self.convicted.is_empty() {
-            return "the signed votes convict no validator".to_owned();
+            return text!("the signed votes convict no validator");
         }
         let names: Vec<_> = self.convicted.iter().map(|validator| name(*validator)).collect();
         let (power, total) = (self.convicted_power(), self.evidence.set.total());
-        format!("the signed votes convict {}, with {power} of {total} units of power", names.join(", "))
+        text!("the signed votes convict {}, with {power} of {total} units of power", names.join(", "))
     }
 }
 

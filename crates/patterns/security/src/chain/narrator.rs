@@ -10,6 +10,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -42,8 +43,8 @@ impl Story {
         if exchange.fired(Timer::Found) {
             let height = tree.tip().id.height;
             match *self.finders.entry(height).or_insert(id) {
-                first if first == id => step.routine(format!("{id} finds block {height}.")),
-                first => step.key(format!("{id} finds a block {height}, but {first} has found one already. At most one of them can stay in the chain.")),
+                first if first == id => step.routine(text!("{id} finds block {height}.")),
+                first => step.key(text!("{id} finds a block {height}, but {first} has found one already. At most one of them can stay in the chain.")),
             }
         }
         let Input::Message { message: Msg::Blocks(blocks, _), .. } = &exchange.input else { return };
@@ -51,9 +52,9 @@ impl Story {
             let (height, miner) = (block.id.height, block.miner);
             let spends_twice = block.transactions.iter().any(|it| it.inputs[0] == it.inputs[1]);
             if !tree.is_valid(block.id) && self.refusing.insert(id) {
-                step.key(format!("{id} takes block {height} of {miner} for invalid, and refuses it."));
+                step.key(text!("{id} takes block {height} of {miner} for invalid, and refuses it."));
             } else if spends_twice && tree.is_active(block.id) && self.deceived.insert(id) {
-                step.harm(format!("{id} accepts block {height} of {miner}, which spends the same coin twice."));
+                step.harm(text!("{id} accepts block {height} of {miner}, which spends the same coin twice."));
             }
         }
     }
@@ -66,7 +67,7 @@ impl Story {
         });
         let first = heights.max().unwrap_or(0) + 1;
         if self.finders.contains_key(&first) {
-            step.harm(format!("The chain is lost from block {first} on: the crash has destroyed the last copies."));
+            step.harm(text!("The chain is lost from block {first} on: the crash has destroyed the last copies."));
             self.finders.retain(|height, _| *height < first);
         }
     }
@@ -81,11 +82,11 @@ impl Story {
             _ => None,
         });
         match (attack, announced.max()) {
-            (Attack::DoubleSpend, Some(height)) => step.key(format!("The attacker's secret chain is ahead of all public blocks that it has received. It publishes that chain, up to block {height}.")),
-            (Attack::Selfish, Some(height)) if !has_found => step.key(format!("The attacker answers an honest block with its secret ones, up to block {height}, so that the honest work may be wasted.")),
-            (Attack::Inflate, Some(height)) => step.key(format!("The attacker publishes block {height}, which spends the same coin twice.")),
-            (_, Some(height)) => step.routine(format!("The attacker finds block {height}, and publishes it at once.")),
-            _ if has_found && has_secret => step.routine(format!("The attacker finds block {}, and keeps it secret.", attacker.head.id.height)),
+            (Attack::DoubleSpend, Some(height)) => step.key(text!("The attacker's secret chain is ahead of all public blocks that it has received. It publishes that chain, up to block {height}.")),
+            (Attack::Selfish, Some(height)) if !has_found => step.key(text!("The attacker answers an honest block with its secret ones, up to block {height}, so that the honest work may be wasted.")),
+            (Attack::Inflate, Some(height)) => step.key(text!("The attacker publishes block {height}, which spends the same coin twice.")),
+            (_, Some(height)) => step.routine(text!("The attacker finds block {height}, and publishes it at once.")),
+            _ if has_found && has_secret => step.routine(text!("The attacker finds block {}, and keeps it secret.", attacker.head.id.height)),
             _ if had_secret && exchange.input == Input::Start => step.key("The attacker restarts without its secret blocks."),
             _ if had_secret && !has_secret => step.key("The attacker's secret chain has fallen behind, so it gives that chain up."),
             _ => {}
@@ -108,7 +109,7 @@ impl Story {
         let tree = &merchant.node.tree;
         let old_tip = std::mem::replace(&mut self.merchant_tip, tree.tip().id);
         if let Some(first) = tree.branch(old_tip).first() {
-            step.key(format!(
+            step.key(text!(
                 "The merchant switches to another chain, and abandons its old one from block {} on.",
                 first.id.height
             ));
@@ -124,7 +125,7 @@ impl Story {
         match self.reversed.saturating_sub(before) {
             0 => {}
             1 => step.harm("The merchant has shipped the goods, but its chain now gives the coins of that payment back to the attacker."),
-            payments => step.harm(format!("The merchant has shipped the goods for {payments} payments, but its chain now gives their coins back to the attacker.")),
+            payments => step.harm(text!("The merchant has shipped the goods for {payments} payments, but its chain now gives their coins back to the attacker.")),
         }
         if self.reversed > before {
             self.show_sales(step);
@@ -146,7 +147,7 @@ impl Story {
         match repeats {
             0 => {}
             1 => step.harm("The merchant has lost its records, and ships the goods for an old payment again."),
-            _ => step.harm(format!(
+            _ => step.harm(text!(
                 "The merchant has lost its records, and ships the goods for {repeats} old payments again."
             )),
         }
@@ -156,10 +157,10 @@ impl Story {
     }
 
     fn show_sales(&self, step: &mut Step) {
-        let shipped = |count: usize| (count > 0).then(|| Cell::new(format!("goods shipped: {count}"), Ink::Plain));
-        let gone = (self.reversed > 0).then(|| Cell::new(format!("payments gone: {}", self.reversed), Ink::Wrong));
+        let shipped = |count: usize| (count > 0).then(|| Cell::new(text!("goods shipped: {count}"), Ink::Plain));
+        let gone = (self.reversed > 0).then(|| Cell::new(text!("payments gone: {}", self.reversed), Ink::Wrong));
         let repeats = self.repeated_shipments;
-        let repeated = (repeats > 0).then(|| Cell::new(format!("shipped again: {repeats}"), Ink::Wrong));
+        let repeated = (repeats > 0).then(|| Cell::new(text!("shipped again: {repeats}"), Ink::Wrong));
         step.show(SALES, "to customers", Vec::from_iter(shipped(self.shipped.len() - self.sales_to_attacker)));
         step.show(SALES, "to the attacker", shipped(self.sales_to_attacker).into_iter().chain(gone).collect());
         step.show(SALES, "after a crash", Vec::from_iter(repeated));
@@ -175,9 +176,7 @@ fn tell_shipment(merchant: &Merchant, payment: &Transaction, step: &mut Step) {
     match block.map_or(0, |block| tree.tip().id.height - block.height + 1) {
         0 => step.key("The merchant ships the goods, although no block confirms the attacker's payment."),
         1 => step.key("One block confirms the attacker's payment, and the merchant ships the goods."),
-        blocks => {
-            step.key(format!("{blocks} blocks confirm the attacker's payment, and the merchant ships the goods."))
-        }
+        blocks => step.key(text!("{blocks} blocks confirm the attacker's payment, and the merchant ships the goods.")),
     }
 }
 

@@ -12,6 +12,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const MOST_WORK: Property = Property::always(
     "most-work-wins",
@@ -122,11 +123,11 @@ impl Chains {
 
     fn check_tip(&self, name: &str, tip: &Block, known: &Known, findings: &mut Findings) {
         if let Some(coin) = self.ledger.spent_twice(tip.id) {
-            findings.violated(&SPENT_ONCE, format!("{name} follows {}, whose chain spends coin {coin} twice", tip.id));
+            findings.violated(&SPENT_ONCE, text!("{name} follows {}, whose chain spends coin {coin} twice", tip.id));
         }
         let (work, best) = known.best;
         if tip.chain_work < work {
-            let text = format!("{name} follows {} with work {}, and knows {best} with {work}", tip.id, tip.chain_work);
+            let text = text!("{name} follows {} with work {}, and knows {best} with {work}", tip.id, tip.chain_work);
             findings.violated(&MOST_WORK, text);
         }
     }
@@ -136,17 +137,17 @@ impl Chains {
         if let Some((payment, block)) = merchant.confirmed.iter().find(|(_, block)| !tree.is_active(**block)) {
             findings.violated(
                 &WALLET,
-                format!("the wallet has {} in {block}, which its chain has abandoned", payment.words()),
+                text!("the wallet has {} in {block}, which its chain has abandoned", payment.words()),
             );
         }
         let is_missing =
             |it: &&Transaction| it.payee == Payee::Merchant && merchant.confirmed.get(*it) != Some(&tree.tip().id);
         if let Some(payment) = tree.tip().transactions.iter().find(is_missing) {
-            findings.violated(&WALLET, format!("the wallet lacks {} from {}", payment.words(), tree.tip().id));
+            findings.violated(&WALLET, text!("the wallet lacks {} from {}", payment.words(), tree.tip().id));
         }
         for payment in self.known[self.merchant.index()].transactions.iter() {
             if let Some((block, _)) = self.settled(payment, tree).filter(|(_, other)| other != payment) {
-                let text = format!(
+                let text = text!(
                     "the merchant has shipped for {}, and {block} gives these coins to the attacker",
                     payment.words()
                 );
@@ -181,7 +182,7 @@ impl Monitor<Msg> for Chains {
             {
                 findings.violated(
                     &INCLUDED,
-                    format!("{name} knows {}, and mines {} on a chain without it", lost.words(), known.tip),
+                    text!("{name} knows {}, and mines {} on a chain without it", lost.words(), known.tip),
                 );
             }
             if let Some(merchant) = world.actor::<Merchant>(*id) {
@@ -290,7 +291,7 @@ impl Convergence {
             let name = &world.info(last).name;
             findings.violated(
                 &CONVERGES,
-                format!("{name} has work {least}, and another node had {goal} already {waited} ago"),
+                text!("{name} has work {least}, and another node had {goal} already {waited} ago"),
             );
         }
         self.goal

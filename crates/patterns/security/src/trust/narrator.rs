@@ -7,6 +7,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -50,15 +51,15 @@ impl Story {
         let count = std::mem::replace(&mut self.root_count, roots.certificates.len());
         let is_retirement = root == before && self.root_count < count;
         if root <= before && !is_retirement && world.rollbacks(AUTHORITY) > 0 {
-            step.key(format!("The authority has lost root {root} in a crash, and makes it again."));
+            step.key(text!("The authority has lost root {root} in a crash, and makes it again."));
         } else if root == 1 {
             step.routine("The authority makes root 1, with which it signs the certificates of the proxies.");
         } else if root == before {
             step.key("The authority retires an old root.");
         } else if roots.certificates.len() == 1 {
-            step.key(format!("The authority makes root {root}, and tells the proxies to trust only this one."));
+            step.key(text!("The authority makes root {root}, and tells the proxies to trust only this one."));
         } else {
-            step.key(format!("The authority makes root {root}, and tells the proxies to trust it beside the old one."));
+            step.key(text!("The authority makes root {root}, and tells the proxies to trust it beside the old one."));
         }
     }
 
@@ -70,13 +71,13 @@ impl Story {
                     let is_behind = |node: &NodeId| world.node(*node).disk().bundle.roots.get(root).is_none();
                     step.key(match world.actors::<Proxy>().map(|(node, _)| node).find(is_behind) {
                         Some(node) => {
-                            format!("The authority now signs with root {root}, although {node} does not trust it yet.")
+                            text!("The authority now signs with root {root}, although {node} does not trust it yet.")
                         }
-                        None => format!("Every proxy trusts root {root}, and the authority now signs with it."),
+                        None => text!("Every proxy trusts root {root}, and the authority now signs with it."),
                     });
                 }
                 Change::Withdrawn(node) => {
-                    step.key(format!("An administrator withdraws the permission of {node} to call the others."))
+                    step.key(text!("An administrator withdraws the permission of {node} to call the others."))
                 }
                 _ => {}
             }
@@ -85,7 +86,7 @@ impl Story {
             let has_expired = has_expired(&signing, AUTHORITY, world);
             step.trouble(AUTHORITY, has_expired.then_some("its root has expired"));
             if has_expired && std::mem::replace(&mut self.expired_root, root) != root {
-                step.key(format!("Root {root} has expired, and the authority signs with no newer one."));
+                step.key(text!("Root {root} has expired, and the authority signs with no newer one."));
             }
         }
     }
@@ -105,16 +106,16 @@ impl Story {
             Input::Timer(Timer::Renew) => {
                 seen.requests += 1;
                 if seen.requests == 2 {
-                    step.key(format!("{node} asks for a new certificate, but has no answer from the authority."));
+                    step.key(text!("{node} asks for a new certificate, but has no answer from the authority."));
                 }
             }
             _ => {}
         }
         let expired = proxy.certificate.filter(|certificate| has_expired(certificate, node, world));
         match (seen.expired, expired) {
-            (None, Some(_)) => step.key(format!("The certificate of {node} has expired.")),
+            (None, Some(_)) => step.key(text!("The certificate of {node} has expired.")),
             (Some(old), None) if proxy.certificate.is_some_and(|new| new != old) => {
-                step.key(format!("{node} has a new certificate, which has not expired."))
+                step.key(text!("{node} has a new certificate, which has not expired."))
             }
             _ => {}
         }
@@ -129,9 +130,9 @@ impl Story {
             let HistoryEvent::Return { ret: Some(answer), .. } = *event else { continue };
             match answer {
                 _ if self.proxies.entry(node).or_default().answer.replace(answer) == Some(answer) => {}
-                Answer::TimedOut => step.key(format!("A call of {node} gets no answer in time.")),
+                Answer::TimedOut => step.key(text!("A call of {node} gets no answer in time.")),
                 Answer::Refused(Refusal::NoCertificate) if proxy.certificate.is_none() => {
-                    step.key(format!("{node} cannot make a call, because it has no certificate yet."));
+                    step.key(text!("{node} cannot make a call, because it has no certificate yet."));
                 }
                 _ => {}
             }
@@ -146,9 +147,9 @@ impl Story {
             return;
         }
         if knows {
-            step.harm(format!("{node} knows that {caller} has lost its permission, but still serves it on a connection that was already open."));
+            step.harm(text!("{node} knows that {caller} has lost its permission, but still serves it on a connection that was already open."));
         } else {
-            step.key(format!("{node} does not know that {caller} has lost its permission, and still serves it."));
+            step.key(text!("{node} does not know that {caller} has lost its permission, and still serves it."));
         }
     }
 
@@ -171,7 +172,7 @@ impl Story {
         let seen = self.proxies.entry(peer).or_default();
         let is_wrong = refusal.is_none() && (has_root_expired || has_expired(&shown, node, world));
         if !std::mem::replace(&mut seen.is_wrongly_accepted, is_wrong) && is_wrong {
-            step.harm(format!("{node} accepts the certificate of {peer}, although it has expired."));
+            step.harm(text!("{node} accepts the certificate of {peer}, although it has expired."));
         }
         let is_callee = matches!(exchange.input, Input::Message { message: Msg::Hello(..), .. });
         // A handshake can wait at a paused callee long after its call has timed out. No call fails if it is refused then.
@@ -182,20 +183,20 @@ impl Story {
         let before = std::mem::replace(&mut seen.refusal, refusal.map(|refusal| (refusal, is_permitted)));
         let Some(refusal) = refusal.filter(|_| seen.refusal != before) else { return };
         let sentence = match refusal {
-            Refusal::Expired if has_root_expired => format!(
+            Refusal::Expired if has_root_expired => text!(
                 "A call fails: {node} refuses the certificate of {peer}, because root {root}, which signed it, has expired."
             ),
             Refusal::Expired => {
-                format!("A call fails: {peer} shows {node} a certificate that has expired by the clock of {node}.")
+                text!("A call fails: {peer} shows {node} a certificate that has expired by the clock of {node}.")
             }
             Refusal::NotYetValid => {
-                format!("A call fails: {peer} shows {node} a certificate that is not valid yet by the clock of {node}.")
+                text!("A call fails: {peer} shows {node} a certificate that is not valid yet by the clock of {node}.")
             }
             Refusal::UnknownRoot => {
-                format!("A call fails: {node} does not trust root {root}, which signed the certificate of {peer}.")
+                text!("A call fails: {node} does not trust root {root}, which signed the certificate of {peer}.")
             }
-            Refusal::NoCertificate => format!("A call of {peer} fails, because {node} has no certificate yet."),
-            Refusal::Denied => format!("{node} refuses a new connection of {peer}, which has lost its permission."),
+            Refusal::NoCertificate => text!("A call of {peer} fails, because {node} has no certificate yet."),
+            Refusal::Denied => text!("{node} refuses a new connection of {peer}, which has lost its permission."),
         };
         if is_permitted && !matches!(refusal, Refusal::NoCertificate | Refusal::Denied) {
             step.harm(sentence);

@@ -6,8 +6,9 @@ use super::proxy::Proxy;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
-use faultlab_core::engine::{LocalTime, NodeId, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const AUTHENTIC: Property = Property::always(
     "only-valid-certificates",
@@ -75,8 +76,7 @@ impl Mesh {
             self.had_to_deny = true;
             let (callee, caller) = (&world.info(callee).name, &world.info(caller).name);
             let late = world.now().since(withdrawn);
-            findings
-                .violated(&WITHDRAWN, format!("{callee} serves {caller}, {late} after its permission was withdrawn"));
+            findings.violated(&WITHDRAWN, text!("{callee} serves {caller}, {late} after its permission was withdrawn"));
         }
     }
 
@@ -130,8 +130,7 @@ impl Mesh {
         }
         self.has_demanded = self.must_serve(world, invoked);
         if self.has_demanded {
-            findings
-                .violated(&SERVED, format!("a call of {} fails without any fault: {what}", world.info(caller).name));
+            findings.violated(&SERVED, text!("a call of {} fails without any fault: {what}", world.info(caller).name));
         }
     }
 }
@@ -151,26 +150,26 @@ fn opened(exchange: &Exchange<Msg>) -> Option<(NodeId, Certificate)> {
 }
 
 /// Certificates last for days.
-fn moment(time: LocalTime) -> String {
-    faultlab_scenario::words::long(time.since(LocalTime::default())).unwrap_or_else(|| time.to_string())
+fn moment(time: LocalTime) -> Text {
+    faultlab_scenario::words::long(time.since(LocalTime::default())).unwrap_or_else(|| time.to_string()).into()
 }
 
 fn check_handshake(world: &World<Msg>, node: NodeId, peer: NodeId, certificate: Certificate, findings: &mut Findings) {
     let now = world.local_clock(node);
     let is_valid = |it: &Certificate| (it.not_before..it.not_after).contains(&now);
     let flaw = match world.node(node).disk().bundle.roots.get(certificate.root) {
-        None => format!("from root {}, which it does not trust", certificate.root),
+        None => text!("from root {}, which it does not trust", certificate.root),
         Some(root) if !is_valid(root) => {
-            format!("whose root is valid from {} until {}", moment(root.not_before), moment(root.not_after))
+            text!("whose root is valid from {} until {}", moment(root.not_before), moment(root.not_after))
         }
         Some(_) if is_valid(&certificate) => return,
         Some(_) => {
-            format!("that is valid from {} until {}", moment(certificate.not_before), moment(certificate.not_after))
+            text!("that is valid from {} until {}", moment(certificate.not_before), moment(certificate.not_after))
         }
     };
     let (node, peer) = (&world.info(node).name, &world.info(peer).name);
     let now = moment(now);
-    findings.violated(&AUTHENTIC, format!("at {now} by its clock, {node} accepts a certificate of {peer} {flaw}"));
+    findings.violated(&AUTHENTIC, text!("at {now} by its clock, {node} accepts a certificate of {peer} {flaw}"));
 }
 
 impl Monitor<Msg> for Mesh {

@@ -9,6 +9,7 @@ use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const RECORDED: Property = Property::always(
     "actions-are-recorded",
@@ -71,7 +72,7 @@ impl Monitor<Msg> for Healing {
                     |(at, before, _): &&(LocalTime, Action, u32)| now.since(*at) < pause && action.undoes(*before);
                 if let Some((at, before, _)) = seen.actions.iter().find(undone) {
                     let since = now.since(*at);
-                    let text = format!(
+                    let text = text!(
                         "{name} has the order to {} {since} after that to {}, and the pause is {pause}",
                         action.words(),
                         before.words()
@@ -84,7 +85,7 @@ impl Monitor<Msg> for Healing {
                 let acted: u32 = recent.map(|(.., instances)| instances).sum();
                 if let Some(limit) = plan.table.limit.as_ref().filter(|limit| acted > limit.0.most) {
                     let text =
-                        format!("{name} acted on {acted} instances within {per}, and the limit is {}", limit.0.most);
+                        text!("{name} acted on {acted} instances within {per}, and the limit is {}", limit.0.most);
                     findings.violated(&WITHIN, text);
                 }
                 let done = |entry: &&Entry| entry.answer == Answer::Done;
@@ -93,11 +94,10 @@ impl Monitor<Msg> for Healing {
                 let cause = last.and_then(|entry| Some((entry.order.value, plan.runbook(entry.order.runbook)?.1)));
                 if recorded < seen.count {
                     let text =
-                        format!("{name} acted {} times, and {recorded} of the actions are in its record", seen.count);
+                        text!("{name} acted {} times, and {recorded} of the actions are in its record", seen.count);
                     findings.violated(&RECORDED, text);
                 } else if cause.is_none_or(|(value, runbook)| runbook.when.rule.holds(value) == Some(false)) {
-                    findings
-                        .violated(&RECORDED, format!("{name} records no cause for the order to {}", action.words()));
+                    findings.violated(&RECORDED, text!("{name} records no cause for the order to {}", action.words()));
                 }
             }
         }

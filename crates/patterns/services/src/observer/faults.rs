@@ -3,7 +3,7 @@
 use crate::message::Msg;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
 use faultlab_report::graph::{Call, FaultTarget, Health, Numbers, PartedCall, Service, USERS};
@@ -24,7 +24,7 @@ pub(super) struct Run<'a> {
 
 impl Run<'_> {
     /// The faults that began, each in a few words and with its time, and their targets.
-    pub(super) fn faults(&self, began: &[Option<Time>]) -> (Vec<(String, Interval)>, Vec<FaultTarget>) {
+    pub(super) fn faults(&self, began: &[Option<Time>]) -> (Vec<(Text, Interval)>, Vec<FaultTarget>) {
         let describe = |(fault, began): (usize, &Option<Time>)| {
             let (from, end) = ((*began)?, self.world.now());
             let to = self.world.faults()[fault].lasts.map_or(end, |lasts| (from + lasts).min(end));
@@ -88,14 +88,14 @@ impl Run<'_> {
 }
 
 /// As in "crash db-1", "partition db from api" or "degrade api to db". Faults with the same words are checked as one.
-fn in_words(world: &World<Msg>, fault: usize) -> String {
+fn in_words(world: &World<Msg>, fault: usize) -> Text {
     let action = &world.faults()[fault].action;
     let mut sides: Vec<&Vec<NodeId>> = world.fault_targets(fault).iter().collect();
     let word = action.word();
     if let (Action::OneWay(_) | Action::Window(..), [from, to]) = (action, &sides[..])
         && let ([from], [to]) = (&names_of(world, from)[..], &names_of(world, to)[..])
     {
-        return format!("{word} {from} to {to}");
+        return Text::join([word, from, "to", to], " ");
     }
     // The smaller side says more. The other one may be all the rest.
     sides.order_by_key(|side| side.len());
@@ -106,7 +106,7 @@ fn in_words(world: &World<Msg>, fault: usize) -> String {
     {
         words.extend(["from", other]);
     }
-    words.join(" ")
+    Text::join(words, " ")
 }
 
 fn names_of<'w>(world: &'w World<Msg>, group: &[NodeId]) -> Vec<&'w str> {

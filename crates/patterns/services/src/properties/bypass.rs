@@ -8,6 +8,7 @@ use faultlab_check::Findings;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
+use faultlab_core::text;
 
 /// Recovery is unknown if a fault separates a caller from another service, and leaves out the caller's proxies.
 pub(super) fn note(callers: &[(NodeId, Vec<NodeId>)], world: &World<Msg>, findings: &mut Findings) {
@@ -27,7 +28,7 @@ pub(super) fn note(callers: &[(NodeId, Vec<NodeId>)], world: &World<Msg>, findin
         };
         if let Some((caller, proxies)) = callers.iter().find(is_bypassed) {
             let (word, caller, proxy) = (fault.action.word(), service(*caller), service(proxies[0]));
-            let why = format!(
+            let why = text!(
                 "`{word}` does not affect the calls of {caller}, because {proxy} makes them; name {proxy} in the fault too"
             );
             return findings.unknown(RECOVERS.name, why);

@@ -6,6 +6,7 @@ use crate::events::NodeEvent;
 use crate::message::{Attempt, Msg, Status};
 use faultlab_check::Property;
 use faultlab_core::engine::LocalTime;
+use faultlab_core::text;
 use faultlab_policy::calling::State;
 
 const REAL: Property = Property::always(
@@ -79,7 +80,7 @@ impl Caller {
                 let name = step.name(route.plan.to[instance as usize]);
                 step.violated(
                     &OPEN,
-                    format!("counts the open requests at {name} as {counted}, and the true number is {open}"),
+                    text!("counts the open requests at {name} as {counted}, and the true number is {open}"),
                 );
             }
         }
@@ -127,7 +128,7 @@ impl Traffic {
                 let needed = until.since(step.now);
                 step.subjects.deadline |= route.plan.deadline;
                 if route.plan.deadline && left > needed {
-                    step.violated(&DEADLINE, format!("waits {left} for an answer that is needed within {needed}"));
+                    step.violated(&DEADLINE, text!("waits {left} for an answer that is needed within {needed}"));
                 }
                 self.check_breaker(route, step);
             }
@@ -165,7 +166,7 @@ impl Traffic {
         if rested < breaker.rest {
             step.violated(
                 &BREAKER,
-                format!("asks {rested} after its breaker has opened, and it rests for {}", breaker.rest),
+                text!("asks {rested} after its breaker has opened, and it rests for {}", breaker.rest),
             );
         } else if self.trying {
             step.violated(&BREAKER, "makes a second request before the first has shown whether the service works");

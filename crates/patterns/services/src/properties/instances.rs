@@ -8,6 +8,7 @@ use crate::message::{Attempt, Msg, Status};
 use faultlab_check::Property;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::text;
 
 const ADDS_UP: Property = Property::always(
     "requests-add-up",
@@ -71,7 +72,7 @@ impl Requests {
         let answered = books.ok + books.failed;
         let here = (instance.waiting() + instance.requests()) as u64;
         if books.came != answered + here {
-            step.violated(&ADDS_UP, format!("got {} requests, answered {answered} and has {here}", books.came));
+            step.violated(&ADDS_UP, text!("got {} requests, answered {answered} and has {here}", books.came));
         }
 
         self.integral = self.integral.wrapping_add(self.occupancy.wrapping_mul(step.now.since(self.since).as_nanos()));
@@ -79,10 +80,7 @@ impl Requests {
         self.occupancy = (instance.waiting() + instance.calling()) as u64 + u64::from(instance.busy());
         self.since = step.now;
         if books.stayed(step.now, here) != self.integral {
-            step.violated(
-                &LITTLE,
-                format!("has {} busy workers and {} requests", instance.busy(), instance.requests()),
-            );
+            step.violated(&LITTLE, text!("has {} busy workers and {} requests", instance.busy(), instance.requests()));
         }
     }
 
@@ -99,7 +97,7 @@ impl Requests {
         let all = table.limit.map(|limit| (limit.0, &mut self.all));
         for (limit, meter) in own.into_iter().chain(all) {
             if !meter.allows(limit, step.now) {
-                step.violated(&LIMITED, format!("accepts more than {} with a burst of {}", limit.rate, limit.burst));
+                step.violated(&LIMITED, text!("accepts more than {} with a burst of {}", limit.rate, limit.burst));
             }
         }
     }

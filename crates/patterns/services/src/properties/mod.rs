@@ -34,8 +34,9 @@ use crate::instance::Instance;
 use crate::message::Msg;
 use faultlab_check::{Findings, Property};
 use faultlab_core::actor::{Exchange, Input};
-use faultlab_core::engine::{LocalTime, NodeId};
+use faultlab_core::engine::{LocalTime, NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use subjects::Subjects;
 
 pub(crate) use nodes::Nodes;
@@ -69,8 +70,8 @@ impl<'a> Step<'a> {
 
     /// Reports a violation. `what` follows the name of the node.
     #[cold]
-    fn violated(&mut self, property: &Property, what: impl std::fmt::Display) {
-        self.findings.violated(property, format!("{} {what}", self.name(self.node)));
+    fn violated(&mut self, property: &Property, what: impl Into<Text>) {
+        self.findings.violated(property, text!("{} {}", self.name(self.node), what.into()));
     }
 }
 

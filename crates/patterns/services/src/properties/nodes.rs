@@ -152,7 +152,7 @@ impl Monitor<Msg> for Nodes {
         let lasting = pile.as_ref().filter(|pile| pile.began == Began::Early);
         self.tally.finish(world, lasting.map(|pile| pile.node), findings);
         if let Some(pile) = lasting {
-            findings.remark(Remark::new("Backlog", &pile.text).with_counts([("piles_up", 1)]));
+            findings.remark(Remark::new("Backlog", pile.text.as_str()).with_counts([("piles_up", 1)]));
         }
         if let Some(why) = self.recovery.disturbed().and_then(|_| self.piles.doubt(world)) {
             findings.untested(RECOVERS.name, why);

@@ -24,8 +24,9 @@ use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet, Sorting};
 use faultlab_core::engine::trace::Outcome;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::cmp::Reverse;
 
 const FOUND: Property = Property::at_end(
@@ -318,19 +319,19 @@ impl Monitor<Msg> for OnCall {
         let took = alert + looked;
         let found = search.suspects.get(wrong).map(|service| self.names[*service].as_str());
         let tried = match wrong {
-            0 => String::new(),
-            1 => " and a restart of the wrong service".to_owned(),
-            _ => format!(" and restarts of {wrong} wrong services"),
+            0 => Text::default(),
+            1 => text!(" and a restart of the wrong service"),
+            _ => text!(" and restarts of {wrong} wrong services"),
         };
         let looks = match search.looks {
-            0 => String::new(),
-            1 => ", after 1 look".to_owned(),
-            looks => format!(", after {looks} looks"),
+            0 => Text::default(),
+            1 => text!(", after 1 look"),
+            looks => text!(", after {looks} looks"),
         };
-        let steps = format!("by {}{looks}{tried}", search.by);
+        let steps = text!("by {}{looks}{tried}", search.by);
         let text = match found {
-            Some(name) => format!("{name} is found {} after the incident began (at {at}), {steps}", words(took)),
-            None => format!("no service at fault is found, {steps}"),
+            Some(name) => text!("{name} is found {} after the incident began (at {at}), {steps}", words(took)),
+            None => text!("no service at fault is found, {steps}"),
         };
         if found.is_none() || took > self.settings.within {
             findings.violated(&FOUND, text.clone());
@@ -344,11 +345,11 @@ impl Monitor<Msg> for OnCall {
 }
 
 /// A length in minutes and seconds, as people on call would say it.
-fn words(span: Span) -> String {
+fn words(span: Span) -> Text {
     let secs = span.as_nanos() / 1_000_000_000;
     match (secs / 60, secs % 60) {
-        (0, secs) => format!("{secs}s"),
-        (minutes, 0) => format!("{minutes}m"),
-        (minutes, secs) => format!("{minutes}m{secs}s"),
+        (0, secs) => text!("{secs}s"),
+        (minutes, 0) => text!("{minutes}m"),
+        (minutes, secs) => text!("{minutes}m{secs}s"),
     }
 }

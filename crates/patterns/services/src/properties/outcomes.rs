@@ -11,8 +11,9 @@ use faultlab_core::engine::metrics::{Bin, Series};
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::printable::{count, thousands};
 use faultlab_core::engine::trace::Outcome;
-use faultlab_core::engine::{NodeId, Share, Span, Time};
+use faultlab_core::engine::{NodeId, Share, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_report::words::short;
 use faultlab_scenario::Measure;
 use faultlab_scenario::kit::remarked;
@@ -152,16 +153,14 @@ impl Tally {
             self.queues.iter().filter_map(|(_, node)| backlog(world, *node)).map(|it| it.messages() as u64).sum();
         let lost = bins().map(|bin| bin.unknown).sum::<u64>().saturating_sub(at_end);
         let most = count(self.most_messages, "message");
-        let mut text = format!("up to {most}, the oldest for {}; {} at the end", short(age), thousands(at_end));
+        let mut text = text!("up to {most}, the oldest for {}; {} at the end", short(age), thousands(at_end));
         if lost > 0 {
-            text += &format!(
-                "; {} lost in a crash, although their senders were told that they are stored",
-                thousands(lost)
-            );
+            text +=
+                text!("; {} lost in a crash, although their senders were told that they are stored", thousands(lost));
         }
         let dead: u64 = bins().map(|bin| bin.failed).sum();
         if dead > 0 {
-            text += &format!("; {} given up as dead letters", thousands(dead));
+            text += text!("; {} given up as dead letters", thousands(dead));
         }
         let counts = [("most", self.most_messages), ("at_end", at_end), ("age_ns", age.as_nanos()), ("lost", lost)];
         Remark::new(QUEUES, text).with_counts(counts)
@@ -208,7 +207,10 @@ fn remark_on_endpoints(outcomes: &Outcomes) -> Option<Remark> {
     let words = |(rate, all, name): &(u64, u64, String)| {
         format!("{name} {} of {}", Share::from_ppm(*rate as u32 / 1_000 * 1_000), thousands(*all))
     };
-    let shown: Vec<String> = rates.iter().take(SHOWN).map(words).collect();
+    let shown: Vec<_> = rates.iter().take(SHOWN).map(words).collect();
     let which = if rates.len() > SHOWN { "the lowest success rates" } else { "success rates" };
-    Some(Remark::new(ENDPOINTS, format!("{which}: {}", shown.join(", "))).with_counts([("lowest_success_ppm", lowest)]))
+    Some(
+        Remark::new(ENDPOINTS, format!("{which}: {}", Text::join(shown, ", ")))
+            .with_counts([("lowest_success_ppm", lowest)]),
+    )
 }

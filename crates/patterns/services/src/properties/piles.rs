@@ -6,8 +6,9 @@
 use crate::instance::Instance;
 use crate::message::Msg;
 use faultlab_core::engine::printable::thousands;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::cmp::Reverse;
 
 /// The moments at which all levels are noted, in percent of the run.
@@ -31,7 +32,7 @@ struct Level {
 /// An instance that does not keep up.
 pub(super) struct Pile {
     /// How much waits where, in words.
-    pub(super) text: String,
+    pub(super) text: Text,
     pub(super) node: NodeId,
     /// Whether it still grew in the last tenth of the run.
     pub(super) is_growing: bool,
@@ -179,11 +180,11 @@ impl Piles {
         let Level { waiting, was_empty, .. } = self.now[node.index()];
         let what = if is_queue(world, node) { "messages" } else { "requests" };
         let mut text =
-            format!("{what} pile up at {}, where {} wait at the end", world.info(node).name, thousands(waiting));
+            text!("{what} pile up at {}, where {} wait at the end", world.info(node).name, thousands(waiting));
         let settled = redelivery(world, node).map(|wait| wait.times(SETTLES));
         if let Some(settled) = settled.filter(|settled| Time::ZERO + *settled > world.until()) {
             text +=
-                &format!(" (most for another delivery, so their number may still settle: try a duration of {settled})");
+                text!(" (most for another delivery, so their number may still settle: try a duration of {settled})");
         }
         Some(Pile {
             text,

@@ -10,6 +10,7 @@ use faultlab_check::Property;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Remark, World, names};
+use faultlab_core::text;
 
 const ENOUGH: Property = Property::always(
     "enough-instances-stay",
@@ -82,8 +83,7 @@ impl Release {
         let checks = self.failed_checks;
         step.subjects.rollback |= checks >= release.failures;
         if checks >= release.failures && share > Share::NEVER {
-            let what =
-                format!("still gives the new version {share} of the requests after failed check number {checks}");
+            let what = text!("still gives the new version {share} of the requests after failed check number {checks}");
             step.violated(&ROLLBACK, what);
         }
     }
@@ -99,7 +99,7 @@ impl Release {
                 if ready < fewest {
                     step.violated(
                         &ENOUGH,
-                        format!("stops an instance, {ready} are left, and the release demands {fewest}"),
+                        text!("stops an instance, {ready} are left, and the release demands {fewest}"),
                     );
                 }
             }
@@ -110,14 +110,14 @@ impl Release {
                 let running = count(|known| matches!(known, Known::Ready(_) | Known::Starting(_)));
                 let most = controller.rollout().most();
                 if running > most {
-                    step.violated(&BOUNDED, format!("runs {running} instances, and the limit is {most}"));
+                    step.violated(&BOUNDED, text!("runs {running} instances, and the limit is {most}"));
                 }
                 // Orders and reports overtake each other, so a place may be reported as free and be in use again.
                 let node = controller.plan.to[place];
                 let reported_free = before == Known::Absent || step.received() == Some((node, &Msg::Gone));
                 let serves_other = |instance: &Instance| instance.phase().serves() && instance.version() != version;
                 if !reported_free && step.world.is_up(node) && step.world.actor(node).is_some_and(serves_other) {
-                    step.violated(&GONE, format!("starts {} anew while it still serves", step.name(node)));
+                    step.violated(&GONE, text!("starts {} anew while it still serves", step.name(node)));
                 }
             }
             _ => {}
@@ -166,7 +166,7 @@ impl Users {
             {
                 let new = split.share;
                 let what =
-                    format!("sends user {user} back to the old version when the new one gets {new} of the requests");
+                    text!("sends user {user} back to the old version when the new one gets {new} of the requests");
                 step.violated(&STICKY, what);
             }
             if split.share != *share {

@@ -6,6 +6,7 @@ use crate::controller::{Controller, Scaling};
 use crate::events::NodeEvent;
 use faultlab_check::Property;
 use faultlab_core::engine::{LocalTime, Share};
+use faultlab_core::text;
 
 const BOUNDS: Property = Property::always(
     "instances-within-bounds",
@@ -52,7 +53,7 @@ impl Autoscaler {
         // Runbooks that add instances have a maximum of their own.
         let most = controller.guard.plan.as_ref().map_or(most, |plan| most.max(plan.table.most()));
         if wanted != self.wanted && !(least..=most).contains(&wanted) {
-            step.violated(&BOUNDS, format!("wants {wanted} instances, which is not between {least} and {most}"));
+            step.violated(&BOUNDS, text!("wants {wanted} instances, which is not between {least} and {most}"));
         }
         self.wanted = wanted;
     }
@@ -69,7 +70,7 @@ impl Autoscaler {
         self.decided = wanted;
         let peak = self.needed.iter().map(|(_, needed)| *needed).max().unwrap_or(0).min(self.wanted);
         if wanted < peak.min(most) {
-            step.violated(&WINDOW, format!("wants {wanted} instances, and {peak} were needed within {window}"));
+            step.violated(&WINDOW, text!("wants {wanted} instances, and {peak} were needed within {window}"));
         }
     }
 }
@@ -88,6 +89,6 @@ fn needed(ready: u32, busy: u32, target: Share, tolerance: Share) -> u32 {
 pub(super) fn check_activator(activator: &Activator, step: &mut Step) {
     let (came, answered, here) = activator.books();
     if came != answered + here {
-        step.violated(&HELD, format!("got {came} requests, answered {answered} and has {here}"));
+        step.violated(&HELD, text!("got {came} requests, answered {answered} and has {here}"));
     }
 }

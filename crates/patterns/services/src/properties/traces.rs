@@ -14,6 +14,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{LocalTime, NodeId, Share, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_policy::tracing::{Adaptive, Guaranteed, RateLimited, Ratio, Tail};
 
 const KEPT: Property = Property::always(
@@ -191,13 +192,13 @@ impl Traces {
         if how != Ended::Ok && !whole {
             let what = if how == Ended::Failed { "failed" } else { "was slow" };
             let trace = match kept {
-                0 => "its trace was not kept".to_owned(),
+                0 => text!("its trace was not kept"),
                 _ if kept < request.places => {
-                    format!("of its trace, {kept} of {} parts were kept", request.places)
+                    text!("of its trace, {kept} of {} parts were kept", request.places)
                 }
-                _ => "its trace is in pieces, because a service did not pass on or not read the context".to_owned(),
+                _ => text!("its trace is in pieces, because a service did not pass on or not read the context"),
             };
-            findings.violated(&KEPT, format!("operation {operation} {what}, and {trace}"));
+            findings.violated(&KEPT, text!("operation {operation} {what}, and {trace}"));
         }
     }
 }

@@ -11,6 +11,7 @@ use super::deal::Party;
 use super::ledger::{Ledger, Totals};
 use super::setting::Business;
 use faultlab_check::{Findings, Kind, Property};
+use faultlab_core::text;
 
 /// No money appears or vanishes.
 pub const MONEY: &str = "money-is-conserved";
@@ -77,7 +78,7 @@ impl Audit {
         }
         self.sum += now;
         if let Some((item, balance)) = ledger.overdrawn() {
-            findings.broken(COVERED, format!("{name} has {} of {item} left", balance.free));
+            findings.broken(COVERED, text!("{name} has {} of {item} left", balance.free));
         }
     }
 
@@ -107,8 +108,8 @@ impl Audit {
             let was = self.opening.money;
             let held: i64 = self.parties.iter().flatten().map(|totals| totals.money).sum();
             let text = match now.money - held {
-                0 => format!("the accounts hold {held} in total; the initial total was {was}"),
-                owed => format!(
+                0 => text!("the accounts hold {held} in total; the initial total was {was}"),
+                owed => text!(
                     "the accounts hold {held} in total, and decided transfers have yet to add {owed}; the initial total was {was}"
                 ),
             };
@@ -116,9 +117,10 @@ impl Audit {
         }
         let (sold, booked) = (self.opening.pieces - now.pieces, self.opening.places - now.places);
         if sold != booked || now.till != sold * self.price {
-            let text = format!(
+            let text = text!(
                 "{sold} pieces were sold and {booked} places booked, and the till holds {} at {} a piece",
-                now.till, self.price
+                now.till,
+                self.price
             );
             findings.broken(ORDERS, text);
         }

@@ -14,11 +14,12 @@ use super::setting::Business;
 use faultlab_check::{Findings, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{OpId, Protocol};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// No deal takes effect twice.
 pub const TWICE: Property = Property::always(
@@ -161,9 +162,9 @@ impl Receipts {
     pub fn took_effect(&mut self, number: DealId, findings: &mut Findings) {
         let Some(receipt) = self.deals.get_mut(number) else { return };
         if std::mem::replace(&mut receipt.done, true) {
-            findings.violated(&TWICE, format!("{:?} takes effect a second time", receipt.deal));
+            findings.violated(&TWICE, text!("{:?} takes effect a second time", receipt.deal));
         } else if receipt.told == Some(false) {
-            let text = format!("{:?} takes effect, but its client was told that it does not", receipt.deal);
+            let text = text!("{:?} takes effect, but its client was told that it does not", receipt.deal);
             findings.violated(self.told, text);
         }
         let decided = &mut self.decided;
@@ -194,17 +195,17 @@ impl Receipts {
         let Some(receipt) = receipt else { return };
         receipt.told = told;
         if told == Some(false) && receipt.done {
-            let text = format!("the client was told that {:?} does not take effect, but it did", receipt.deal);
+            let text = text!("the client was told that {:?} does not take effect, but it did", receipt.deal);
             findings.violated(self.told, text);
         }
     }
 
     /// What is wrong with what a client `saw` of the accounts that it read: they must have held this at one moment since it asked.
-    pub fn saw(&self, op: OpId, saw: Option<&[Amount]>) -> Option<String> {
+    pub fn saw(&self, op: OpId, saw: Option<&[Amount]>) -> Option<Text> {
         let look = self.looks.iter().find(|look| look.op == op)?;
-        let Some(saw) = saw else { return Some(format!("a client read {:?} and saw nothing", look.accounts)) };
+        let Some(saw) = saw else { return Some(text!("a client read {:?} and saw nothing", look.accounts)) };
         (!look.moments.iter().any(|moment| moment == saw))
-            .then(|| format!("a client read {saw:?} from {:?}, which held that at no moment", look.accounts))
+            .then(|| text!("a client read {saw:?} from {:?}, which held that at no moment", look.accounts))
     }
 
     fn moment(&self, accounts: &[Item]) -> Vec<Amount> {
@@ -236,7 +237,7 @@ impl Receipts {
         let right = self.opening(item) + self.shown.get(&item).copied().unwrap_or_default();
         if shown != right {
             let claim = if matches!(item, Item::Account(_)) { MONEY } else { ORDERS };
-            findings.broken(claim, format!("{name} shows {shown} for {item}, but its deals leave {right}"));
+            findings.broken(claim, text!("{name} shows {shown} for {item}, but its deals leave {right}"));
         }
     }
 
@@ -253,7 +254,7 @@ impl Receipts {
             if (held, promised) != (balance.held, balance.promised) {
                 let claim = if matches!(item, Item::Account(_)) { MONEY } else { ORDERS };
                 let text =
-                    format!("{name} shows {balance:?} for {item}, but open deals hold {held} and promise {promised}");
+                    text!("{name} shows {balance:?} for {item}, but open deals hold {held} and promise {promised}");
                 findings.broken(claim, text);
             }
         }
@@ -263,7 +264,7 @@ impl Receipts {
     pub fn end(&self, findings: &mut Findings) {
         let mut receipts = self.deals.iter().map(|(_, receipt)| receipt);
         if let Some(receipt) = receipts.find(|receipt| receipt.told == Some(true) && !receipt.done) {
-            let text = format!("the client was told that {:?} is done, but it never took effect", receipt.deal);
+            let text = text!("the client was told that {:?} is done, but it never took effect", receipt.deal);
             findings.violated(self.promised, text);
         }
         if !self.deals.iter().any(|(_, receipt)| receipt.done) {

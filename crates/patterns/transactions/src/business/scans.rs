@@ -7,6 +7,7 @@ use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const PUT_OFF: Property = Property::always(
     "retries-keep-their-interval",
@@ -74,7 +75,7 @@ impl<P: Protocol> Monitor<P> for Scans<P> {
         for (call, scan) in &overdue {
             if self.overdue.iter().any(|(known, earlier)| known == call && earlier < scan) {
                 let (name, due) = (&world.info(call.node).name, call.due);
-                findings.violated(&PUT_OFF, format!("{name} has scanned its calls, and one is still due since {due}"));
+                findings.violated(&PUT_OFF, text!("{name} has scanned its calls, and one is still due since {due}"));
             }
         }
         self.overdue = overdue;

@@ -9,6 +9,7 @@ use crate::business::Scans;
 use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// How many delays of messages and disks an application waits for.
 const STEPS: u64 = 6;
@@ -45,7 +46,7 @@ fn earliest(world: &World<Msg>, node: NodeId) -> Option<LocalTime> {
 /// Events that are not published, or not delivered.
 fn open(world: &World<Msg>, broker: NodeId) -> Vec<Task> {
     let task = |node, what: &str, pending: &Pending| {
-        let name = format!("has to {what} event {}", Id(pending.event.id()));
+        let name = text!("has to {what} event {}", Id(pending.event.id()));
         let mut task = Task::new(node, name);
         task.due = pending.due;
         task

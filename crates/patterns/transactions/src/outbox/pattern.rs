@@ -11,11 +11,12 @@ use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::printable;
 use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_core::text;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
@@ -86,12 +87,12 @@ impl Pattern for Outbox {
     }
 
     /// At rest nothing waits to be published or delivered.
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let waits = |node: &NodeId| {
             let disk = world.node(*node).disk();
             let waits = [(disk.bank.outbox.len(), "publish"), (disk.queue.open.len(), "deliver")];
             let (count, what) = waits.into_iter().find(|(count, _)| *count > 0)?;
-            Some((*node, format!("has {} to {what}", printable::count(count as u64, "event"))))
+            Some((*node, text!("has {} to {what}", printable::count(count as u64, "event"))))
         };
         core.iter().filter_map(waits).collect()
     }

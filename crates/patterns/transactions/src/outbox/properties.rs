@@ -16,6 +16,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const LOST: Property = Property::always(
     "no-event-is-lost",
@@ -124,7 +125,7 @@ impl Promises {
                 }
                 Entry::Marked(id) if self.seen(id.0).owed & bit(*id) != 0 => {
                     let name = &self.names[node.index()];
-                    let text = format!(
+                    let text = text!(
                         "{name} has marked event {} as published, but the broker does not have it on disk",
                         Id(*id)
                     );
@@ -148,7 +149,7 @@ impl Promises {
         seen.consumed |= bit;
         if again {
             self.is_spared = false;
-            let text = format!("{name} has credited {:?} for {:?} a second time", event.lines, event.deal);
+            let text = text!("{name} has credited {:?} for {:?} a second time", event.lines, event.deal);
             findings.violated(&ONCE, text);
             return;
         }
@@ -171,15 +172,15 @@ impl Promises {
                     seen.accepted |= bit(*id);
                     if !queue.open.contains_key(id) && !queue.delivered.contains(*id) {
                         findings
-                            .violated(&LOST, format!("the broker has accepted event {}, but has not kept it", Id(*id)));
+                            .violated(&LOST, text!("the broker has accepted event {}, but has not kept it", Id(*id)));
                     }
                     if seen.committed.is_none() {
-                        let text = format!("the broker has event {}, but {:?} is not committed yet", Id(*id), id.0);
+                        let text = text!("the broker has event {}, but {:?} is not committed yet", Id(*id), id.0);
                         findings.violated(&PHANTOM, text);
                     }
                 }
                 Mark::Delivered(id) if self.seen(id.0).consumed & bit(*id) == 0 => {
-                    let text = format!("event {} was acknowledged, but its effect is not on disk", Id(*id));
+                    let text = text!("event {} was acknowledged, but its effect is not on disk", Id(*id));
                     findings.violated(&DONE, text);
                 }
                 Mark::Delivered(_) => {}
@@ -202,7 +203,7 @@ impl Promises {
         if let Answer::Committed(deal) = answer
             && self.seen(deal).committed.is_none()
         {
-            findings.violated(&TOLD, format!("the application received success for {deal:?}, but it is not committed"));
+            findings.violated(&TOLD, text!("the application received success for {deal:?}, but it is not committed"));
         }
     }
 }
@@ -293,7 +294,7 @@ impl Monitor<Msg> for Promises {
             findings.untested("money-is-conserved", "the money of a lost event still counts as on its way");
             let (id, name) = (Id((deal, events.trailing_zeros() as u16)), &self.names[bank.index()]);
             let count: u32 = lost.map(|(_, events, _)| events.count_ones()).sum();
-            let text = format!("lost events: {count}; the first is {id} of {name}, committed at {since}");
+            let text = text!("lost events: {count}; the first is {id} of {name}, committed at {since}");
             findings.violated(&LOST, text);
         }
     }

@@ -5,6 +5,7 @@ use super::message::{BROKER, Entry, MessageId, Msg, Write};
 use super::worker::Worker;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -22,21 +23,21 @@ fn show_broker(world: &World<Msg>, step: &mut Step) {
     let cell = |(id, entry): (&MessageId, &Entry)| {
         let key = entry.job.key;
         match broker.hidden.get(id) {
-            Some(Hidden::LentTo(_)) => Cell::new(format!("m{id}, key {key}: in flight"), Ink::Series(0)),
-            Some(Hidden::RetryDelay) => Cell::new(format!("m{id}, key {key}: failed"), Ink::Pending),
-            None => Cell::new(format!("m{id}, key {key}"), Ink::Plain),
+            Some(Hidden::LentTo(_)) => Cell::new(text!("m{id}, key {key}: in flight"), Ink::Series(0)),
+            Some(Hidden::RetryDelay) => Cell::new(text!("m{id}, key {key}: failed"), Ink::Pending),
+            None => Cell::new(text!("m{id}, key {key}"), Ink::Plain),
         }
     };
     let mut cells: Vec<_> = disk.queue.iter().take(SHOWN).map(cell).collect();
     if disk.queue.len() > SHOWN {
-        cells.push(Cell::new(format!("and {} more", disk.queue.len() - SHOWN), Ink::Quiet));
+        cells.push(Cell::new(text!("and {} more", disk.queue.len() - SHOWN), Ink::Quiet));
     }
     step.show("The broker", "queue", cells);
     let latest = disk.dead_letters.iter().rev().take(SHOWN);
     step.show(
         "The broker",
         "latest dead letters",
-        latest.map(|id| Cell::new(format!("m{id}"), Ink::Wrong)).collect::<Vec<_>>(),
+        latest.map(|id| Cell::new(text!("m{id}"), Ink::Wrong)).collect::<Vec<_>>(),
     );
 }
 
@@ -46,18 +47,18 @@ impl Narrator<Msg> for Deliveries {
         for (node, worker) in world.actors::<Worker>() {
             let cell = match worker.attempt {
                 _ if !world.is_up(node) => Cell::new("down", Ink::Quiet),
-                Some(attempt) => Cell::new(format!("has m{}", attempt.id), Ink::Series(0)),
+                Some(attempt) => Cell::new(text!("has m{}", attempt.id), Ink::Series(0)),
                 None => Cell::new("idle", Ink::Quiet),
             };
-            step.show("The workers", &node.to_string(), vec![cell]);
+            step.show("The workers", node.to_string(), vec![cell]);
         }
         if let Some((node, exchange)) = finished_exchange(world) {
             for (to, message) in exchange.sent() {
                 match message {
                     Msg::Deliver { id, delivery, .. } => {
-                        step.routine(format!("The broker picks {to} for delivery {delivery} of m{id}."));
+                        step.routine(text!("The broker picks {to} for delivery {delivery} of m{id}."));
                     }
-                    Msg::Nack { id } => step.routine(format!("{node} fails to process m{id}.")),
+                    Msg::Nack { id } => step.routine(text!("{node} fails to process m{id}.")),
                     _ => {}
                 }
             }
@@ -68,13 +69,13 @@ impl Narrator<Msg> for Deliveries {
                     Write::Store { id, job, .. } => {
                         // A broker that has lost its disk uses its numbers again.
                         self.processed.remove(&id);
-                        step.routine(format!("The broker stores m{id}, with key {}.", job.key));
+                        step.routine(text!("The broker stores m{id}, with key {}.", job.key));
                     }
-                    Write::Process(id) if self.processed.insert(id) => step.routine(format!("{node} processes m{id}.")),
-                    Write::Process(id) => step.key(format!("{node} processes m{id}, which was processed before.")),
-                    Write::DeadLetter(id) => step.key(format!("The broker moves m{id} to the dead-letter queue.")),
+                    Write::Process(id) if self.processed.insert(id) => step.routine(text!("{node} processes m{id}.")),
+                    Write::Process(id) => step.key(text!("{node} processes m{id}, which was processed before.")),
+                    Write::DeadLetter(id) => step.key(text!("The broker moves m{id} to the dead-letter queue.")),
                     Write::Delete(id) if !self.processed.contains(&id) => {
-                        step.harm(format!("The broker deletes m{id}, which no worker has processed."));
+                        step.harm(text!("The broker deletes m{id}, which no worker has processed."));
                     }
                     _ => {}
                 }

@@ -7,6 +7,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const NO_LOSS: Property = Property::always(
     "no-message-is-lost",
@@ -52,7 +53,7 @@ impl Promises {
         let Some(key) = self.owed.remove(&id) else { return };
         let oldest = self.owed.iter().find(|(_, other_key)| **other_key == key);
         if let Some((older, _)) = oldest.filter(|(other, _)| **other < id) {
-            findings.violated(&IN_ORDER, format!("m{id} was processed before m{older}, and both have key {key}"));
+            findings.violated(&IN_ORDER, text!("m{id} was processed before m{older}, and both have key {key}"));
         }
     }
 }
@@ -79,7 +80,7 @@ impl Monitor<Msg> for Promises {
                 // A worker has processed it, and its acknowledgement was lost or is late.
                 Write::DeadLetter(_) => self.processed_dead += 1,
                 Write::Delete(id) if self.owed.remove(&id).is_some() => {
-                    findings.violated(&NO_LOSS, format!("the broker deleted m{id}, which no worker has processed"));
+                    findings.violated(&NO_LOSS, text!("the broker deleted m{id}, which no worker has processed"));
                 }
                 Write::Process(id) => self.check_order(id, findings),
                 _ => {}
@@ -90,13 +91,13 @@ impl Monitor<Msg> for Promises {
         if world.rollbacks(BROKER) > 0
             && let Some(id) = self.owed.keys().find(|id| !disk.queue.contains_key(id))
         {
-            findings.violated(&NO_LOSS, format!("the broker's disk lost m{id}, which no worker has processed"));
+            findings.violated(&NO_LOSS, text!("the broker's disk lost m{id}, which no worker has processed"));
         }
         for event in world.history() {
             if let HistoryEvent::Return { ret: Some(Some(id)), .. } = event
                 && *id > disk.last_id
             {
-                findings.violated(&NO_LOSS, format!("the broker confirmed m{id}, which its disk has not synced"));
+                findings.violated(&NO_LOSS, text!("the broker confirmed m{id}, which its disk has not synced"));
             }
         }
     }
@@ -166,7 +167,7 @@ impl Monitor<Msg> for Progress {
         let (Some(id), Some(healthy_since)) = (oldest, world.fault_free_since()) else { return };
         let bound = self.bound(world);
         if world.now() > self.since.max(healthy_since).max(self.slow_until) + bound {
-            findings.violated(&MOVES, format!("m{id} has been the oldest message for over {bound} without a fault"));
+            findings.violated(&MOVES, text!("m{id} has been the oldest message for over {bound} without a fault"));
             self.since = world.now();
         }
     }

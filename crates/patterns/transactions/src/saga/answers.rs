@@ -9,6 +9,7 @@ use crate::business::DealId;
 use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const HEARD: Property = Property::always(
     "requests-are-heard",
@@ -75,7 +76,7 @@ impl Monitor<Msg> for Answers {
             let waited = now.since(since).min(clock.since(shown));
             if waited > self.timeout.times(3) + world.slowest().times(STEPS) {
                 let (name, state) = (&world.info(client).name, if ended { "ended" } else { "not begun" });
-                findings.violated(&HEARD, format!("{name} has waited {waited} for {deal:?}, which has {state}"));
+                findings.violated(&HEARD, text!("{name} has waited {waited} for {deal:?}, which has {state}"));
             }
             self.waits.push(first);
         }

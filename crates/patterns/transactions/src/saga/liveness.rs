@@ -10,6 +10,7 @@ use crate::business::{DealId, Scans};
 use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::{Stats, World};
+use faultlab_core::text;
 
 /// How many delays of messages and disks a step takes, there and back.
 const STEPS: u64 = 8;
@@ -57,14 +58,14 @@ fn open(world: &World<Msg>, awaits: bool) -> Vec<Task> {
     let mut tasks = Vec::new();
     for node in world.ids() {
         for (deal, due) in calls(world, node) {
-            let mut task = Task::new(node, format!("has not finished {deal:?}")).until(due.at);
+            let mut task = Task::new(node, text!("has not finished {deal:?}")).until(due.at);
             task.awaits = awaits;
             tasks.push(task);
         }
         // In a choreography, one participant or another must be passing each open saga on.
         let is_lost = |deal: &&DealId| !world.ids().any(|other| world.node(other).disk().hops.open.contains_key(deal));
         let lost = world.node(node).disk().hops.begun.keys().filter(is_lost);
-        tasks.extend(lost.map(|deal| Task::new(node, format!("waits for {deal:?}, which no participant passes on"))));
+        tasks.extend(lost.map(|deal| Task::new(node, text!("waits for {deal:?}, which no participant passes on"))));
     }
     tasks
 }

@@ -11,6 +11,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -43,14 +44,14 @@ impl Progress {
 impl Stage for Progress {
     fn cell(self, node: NodeId, position: usize) -> Cell {
         let (text, ink) = match self {
-            Self::NotTaken => (format!("{position}. {node}: not taken"), Ink::Quiet),
-            Self::Pending => (format!("{position}. {node}: taken, pending"), Ink::Pending),
-            Self::Done => (format!("{position}. {node}: done"), Ink::Done),
-            Self::Failed => (format!("{position}. {node}: failed"), Ink::Plain),
-            Self::Compensated => (format!("{position}. {node}: compensated"), Ink::Plain),
-            Self::Overcompensated => (format!("{position}. {node}: wrongly compensated"), Ink::Wrong),
-            Self::Barred => (format!("{position}. {node}: nothing to undo"), Ink::Plain),
-            Self::Stranded => (format!("{position}. {node}: not compensated"), Ink::Wrong),
+            Self::NotTaken => (text!("{position}. {node}: not taken"), Ink::Quiet),
+            Self::Pending => (text!("{position}. {node}: taken, pending"), Ink::Pending),
+            Self::Done => (text!("{position}. {node}: done"), Ink::Done),
+            Self::Failed => (text!("{position}. {node}: failed"), Ink::Plain),
+            Self::Compensated => (text!("{position}. {node}: compensated"), Ink::Plain),
+            Self::Overcompensated => (text!("{position}. {node}: wrongly compensated"), Ink::Wrong),
+            Self::Barred => (text!("{position}. {node}: nothing to undo"), Ink::Plain),
+            Self::Stranded => (text!("{position}. {node}: not compensated"), Ink::Wrong),
         };
         Cell::new(text, ink)
     }
@@ -74,7 +75,7 @@ pub(super) struct Sagas {
 impl Sagas {
     pub(super) fn new(config: &Config) -> Self {
         Self {
-            board: Board::new(&config.business, SAGAS, |number| format!("saga {number}")),
+            board: Board::new(&config.business, SAGAS, |number| text!("saga {number}")),
             orchestrator: (!config.choreographed()).then(|| NodeId(config.business.parties())),
             fails_by_chance: config.refuse != Share::NEVER,
         }
@@ -93,10 +94,10 @@ impl Sagas {
         if phase == Phase::Back && saga.outcome.is_none() && exchange.has_counted(STEPS_UNKNOWN) {
             saga.key(
                 step,
-                format!("The orchestrator gives up on a step of saga {number}, without knowing whether it was taken."),
+                text!("The orchestrator gives up on a step of saga {number}, without knowing whether it was taken."),
             );
         } else if exchange.has_counted(CALLS_AGAIN) {
-            saga.key(step, format!("{node} still waits for {to} in saga {number}, and repeats its call."));
+            saga.key(step, text!("{node} still waits for {to} in saga {number}, and repeats its call."));
         }
     }
 
@@ -114,18 +115,18 @@ impl Sagas {
                 if before == Progress::NotTaken {
                     saga.set(node, Progress::Barred);
                 }
-                format!(
+                text!(
                     "{node} is asked to compensate step {position} of saga {number}, which it has not taken. It has nothing to undo."
                 )
             }
             _ if exchange.has_counted(HANGING_STEPS) => {
-                format!("Step {position} of saga {number} reaches {node} after its compensation, so {node} rejects it.")
+                text!("Step {position} of saga {number} reaches {node} after its compensation, so {node} rejects it.")
             }
             (Phase::Back, _) if has_failed => {
-                format!("{node} fails to compensate step {position} of saga {number} this time.")
+                text!("{node} fails to compensate step {position} of saga {number} this time.")
             }
             (Phase::Forward, Progress::NotTaken) if has_failed && is_retriable => {
-                format!(
+                text!(
                     "Step {position} of saga {number} fails at {node}. It comes after the pivot, so it must be retried."
                 )
             }
@@ -142,7 +143,7 @@ impl Sagas {
             if let Some(saga) = self.board.get_mut(deal).filter(|it| is_lost && it.status.is_some() && !it.has_ended) {
                 let number = saga.number;
                 saga.status = Some(Cell::new("lost by the orchestrator", Ink::Wrong));
-                saga.harm(step, format!("The orchestrator has lost its record of saga {number} in the crash."));
+                saga.harm(step, text!("The orchestrator has lost its record of saga {number} in the crash."));
             }
         }
     }
@@ -169,10 +170,7 @@ impl Sagas {
                 take(saga, node, position, locks, step);
                 let log = self.orchestrator.map(|orchestrator| &world.confirmed(orchestrator).log);
                 if !saga.has_ended && log.is_some_and(|log| !log.open.contains(deal) && log.done(deal).is_none()) {
-                    saga.harm(
-                        step,
-                        format!("Saga {number} takes a step, although it is not in the orchestrator's log."),
-                    );
+                    saga.harm(step, text!("Saga {number} takes a step, although it is not in the orchestrator's log."));
                 }
             }
             Write::Call { phase: Phase::Back, .. } => compensate(saga, node, position, ledger, step),
@@ -183,16 +181,16 @@ impl Sagas {
                 saga.key(
                     step,
                     match self.fails_by_chance {
-                        true => format!("Step {position} of saga {number} fails at {node}."),
-                        false => format!(
-                            "Step {position} of saga {number} fails at {node}, because too little is available."
-                        ),
+                        true => text!("Step {position} of saga {number} fails at {node}."),
+                        false => {
+                            text!("Step {position} of saga {number} fails at {node}, because too little is available.")
+                        }
                     },
                 );
             }
             Write::Turn { .. } | Write::Hop { .. } if !saga.has_ended => {
                 saga.status = Some(Cell::new("turning back", Ink::Pending));
-                saga.tell(step, format!("Saga {number} turns back, to undo the steps that it has taken."));
+                saga.tell(step, text!("Saga {number} turns back, to undo the steps that it has taken."));
                 saga.decide(false, step);
             }
             Write::End { done, .. } | Write::Back { done, .. } => end(saga, done, step),
@@ -206,18 +204,18 @@ fn take(saga: &mut Transaction<Progress>, node: NodeId, position: usize, locks: 
     let number = saga.number;
     if locks && saga.stage(node) == Progress::Pending {
         // A saga has only one reservation at a participant, so the balances do not change again.
-        saga.harm(step, format!("{node} takes step {position} of saga {number} a second time."));
+        saga.harm(step, text!("{node} takes step {position} of saga {number} a second time."));
     } else if saga.stage(node).is_taken() {
-        saga.repeat(step, format!("{node} takes step {position} of saga {number} a second time."));
+        saga.repeat(step, text!("{node} takes step {position} of saga {number} a second time."));
     } else if saga.has_ended {
         saga.set(node, Progress::Stranded);
         saga.harm(
             step,
-            format!("{node} takes step {position} after saga {number} has ended, so nothing compensates it."),
+            text!("{node} takes step {position} after saga {number} has ended, so nothing compensates it."),
         );
     } else {
         saga.set(node, if locks { Progress::Pending } else { Progress::Done });
-        saga.tell(step, format!("{node} takes step {position} of saga {number}."));
+        saga.tell(step, text!("{node} takes step {position} of saga {number}."));
     }
 }
 
@@ -228,20 +226,20 @@ fn compensate(saga: &mut Transaction<Progress>, node: NodeId, position: usize, l
     match before {
         Progress::Done if is_spent => saga.harm(
             step,
-            format!(
+            text!(
                 "{node} compensates step {position} of saga {number}, and takes back money that has already been spent."
             ),
         ),
         Progress::Pending | Progress::Done | Progress::Stranded => {
-            saga.tell(step, format!("{node} compensates step {position} of saga {number}."));
+            saga.tell(step, text!("{node} compensates step {position} of saga {number}."));
         }
         // A wrong compensation is told once.
         Progress::Overcompensated => {}
         Progress::Compensated => {
-            saga.repeat(step, format!("{node} compensates step {position} of saga {number} a second time."))
+            saga.repeat(step, text!("{node} compensates step {position} of saga {number} a second time."))
         }
         Progress::NotTaken | Progress::Failed | Progress::Barred => {
-            saga.harm(step, format!("{node} compensates step {position} of saga {number}, which it has never taken."));
+            saga.harm(step, text!("{node} compensates step {position} of saga {number}, which it has never taken."));
         }
     }
 }
@@ -251,13 +249,13 @@ fn end(saga: &mut Transaction<Progress>, is_done: bool, step: &mut Step) {
     saga.has_ended = true;
     if is_done {
         saga.status = Some(Cell::new("completed", Ink::Done));
-        saga.tell(step, format!("Saga {number} is completed."));
+        saga.tell(step, text!("Saga {number} is completed."));
     } else {
         saga.status = Some(Cell::new("ended as failed", Ink::Plain));
-        saga.tell(step, format!("Saga {number} ends as failed."));
+        saga.tell(step, text!("Saga {number} ends as failed."));
         while let Some(node) = saga.find(|progress| matches!(progress, Progress::Pending | Progress::Done)) {
             saga.set(node, Progress::Stranded);
-            saga.harm(step, format!("Saga {number} has ended, but its step at {node} is not compensated."));
+            saga.harm(step, text!("Saga {number} has ended, but its step at {node} is not compensated."));
         }
     }
     saga.decide(is_done, step);

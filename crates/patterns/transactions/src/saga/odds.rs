@@ -8,6 +8,7 @@ use super::config::Config;
 use crate::business::Part;
 use faultlab_check::{Findings, Property};
 use faultlab_core::sim::Stats;
+use faultlab_core::text;
 
 pub(super) const ODDS: Property = Property::always(
     "calls-fail-by-their-odds",
@@ -54,15 +55,15 @@ impl Odds {
         let Self { config: Config { refuse, stumble, .. }, longest, refused, compensated, .. } = self;
         let expected = |calls: &u64, ppm: u32| calls * u64::from(ppm) >= 30_000_000;
         if expected(longest, refuse.as_ppm()) {
-            findings.violated(&ODDS, format!("{longest} steps in a row were taken, but `refuse` is {refuse}"));
+            findings.violated(&ODDS, text!("{longest} steps in a row were taken, but `refuse` is {refuse}"));
         }
         if expected(refused, 1_000_000 - refuse.as_ppm()) {
-            findings.violated(&ODDS, format!("the first {refused} covered steps failed, but `refuse` is {refuse}"));
+            findings.violated(&ODDS, text!("the first {refused} covered steps failed, but `refuse` is {refuse}"));
         }
         // A fault may pick out the answers that report failures.
         let heard = || stats.kinds().get("compensated").is_none_or(|counts| counts.picked == 0);
         if expected(compensated, stumble.as_ppm()) && stats.note(CALLS_FAILED.name) == 0 && heard() {
-            findings.violated(&ODDS, format!("none of {compensated} compensations failed, but `stumble` is {stumble}"));
+            findings.violated(&ODDS, text!("none of {compensated} compensations failed, but `stumble` is {stumble}"));
         }
     }
 }

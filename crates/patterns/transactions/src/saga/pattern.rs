@@ -12,10 +12,11 @@ use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_core::text;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
@@ -96,14 +97,14 @@ impl Pattern for Saga {
     }
 
     /// At rest no saga is open, and nothing is pending or to be passed on.
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let waits = |node: &NodeId| {
             let Disk { log, books, hops, .. } = world.node(*node).disk();
             let (open, held) = (log.open.len() + hops.begun.len(), books.ledger.holds().count());
             let waits =
                 [(open, "has open sagas"), (held, "has something pending"), (hops.open.len(), "has to pass on")];
             let (count, text) = waits.into_iter().find(|(count, _)| *count > 0)?;
-            Some((*node, format!("{text}: {count}")))
+            Some((*node, text!("{text}: {count}")))
         };
         core.iter().filter_map(waits).collect()
     }

@@ -11,12 +11,13 @@ use super::slip::Slip;
 use crate::barrier::Phase;
 use crate::business::DealId;
 use faultlab_check::{Findings, Memory, Monitor, Property};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::table::Table;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::node_fault::NodeFault;
+use faultlab_core::text;
 
 const REASON: Property = Property::always(
     "sagas-turn-back-for-a-reason",
@@ -55,7 +56,7 @@ struct Course {
 }
 
 /// A property, and what was seen of a server that broke it.
-type Breach = Option<(&'static Property, String)>;
+type Breach = Option<(&'static Property, Text)>;
 
 impl Course {
     fn new(slip: &Slip, config: &Config) -> Self {
@@ -92,14 +93,14 @@ impl Course {
                 self.unanswered = unanswered & !(1 << place);
                 self.repeated = 0;
                 (self.unanswered == unanswered)
-                    .then(|| (&LOGGED, format!("logged the answer of step {} twice", place + 1)))
+                    .then(|| (&LOGGED, text!("logged the answer of step {} twice", place + 1)))
             }
             Write::Later { .. } if unanswered == 0 => {
                 Some((&LOGGED, "logged a repetition, but all have answered".into()))
             }
             Write::Later { .. } => {
                 self.repeated += 1;
-                (may_turn && exhausted).then(|| (&REASON, format!("repeats a step beyond its limit of {repeated}")))
+                (may_turn && exhausted).then(|| (&REASON, text!("repeats a step beyond its limit of {repeated}")))
             }
             Write::Turn { deal, phase, left, .. } => {
                 self.phase = phase;
@@ -111,11 +112,11 @@ impl Course {
                 if !may_turn || exhausted {
                     None
                 } else if failed == 0 {
-                    Some((&REASON, format!("turns back after {repeated} repetitions, but no step has failed")))
+                    Some((&REASON, text!("turns back after {repeated} repetitions, but no step has failed")))
                 } else {
                     let verb = if config.compensate_failed { "does not compensate" } else { "compensates" };
                     ((failed & !left == 0) != config.compensate_failed)
-                        .then(|| (&NEEDED, format!("{verb} the failed step")))
+                        .then(|| (&NEEDED, text!("{verb} the failed step")))
                 }
             }
             _ => None,
@@ -128,8 +129,7 @@ impl Course {
             Write::Fail { .. } => {
                 self.failed |= bit;
                 odds.failed(&self.slip.steps[place]);
-                (self.retriable & bit != 0)
-                    .then(|| (&FINAL, format!("failed step {step} permanently, after the pivot")))
+                (self.retriable & bit != 0).then(|| (&FINAL, text!("failed step {step} permanently, after the pivot")))
             }
             Write::Call { phase, runs, .. } => {
                 self.passed.remove(&place);
@@ -138,7 +138,7 @@ impl Course {
                     odds.taken();
                 }
                 (phase == Phase::Forward && self.failed & bit != 0)
-                    .then(|| (&FINAL, format!("took step {step}, which had failed")))
+                    .then(|| (&FINAL, text!("took step {step}, which had failed")))
             }
             Write::Hop { ref hop, .. } => {
                 let again = self.passed.insert(place, hop.phase) == Some(hop.phase);
@@ -200,7 +200,7 @@ impl Monitor<Msg> for Policies {
                     && let Some((claim, text)) = self.wrote(node, deal, write, world)
                     && !wipes_disks(world)
                 {
-                    findings.violated(claim, format!("in {deal:?}, {} {text}", world.info(node).name));
+                    findings.violated(claim, text!("in {deal:?}, {} {text}", world.info(node).name));
                 }
             }
         }

@@ -17,6 +17,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const RECORD: Property = Property::always(
     "no-step-without-a-record",
@@ -160,10 +161,9 @@ impl Promises {
         self.is_spared &= !again;
         let totals = Totals::of(lines);
         match phase {
-            _ if again => findings.violated(&ONCE, format!("{name} has {word} step {step} of {deal:?} a second time")),
+            _ if again => findings.violated(&ONCE, text!("{name} has {word} step {step} of {deal:?} a second time")),
             Phase::Back if seen.taken & bit == 0 => {
-                findings
-                    .violated(&FOLLOWS, format!("{name} compensated step {step} of {deal:?}, but had not taken it"));
+                findings.violated(&FOLLOWS, text!("{name} compensated step {step} of {deal:?}, but had not taken it"));
             }
             // What is pending is not in the books' sums yet, and what is not pending is at once.
             Phase::Forward if !locks => self.audit.pending(|pending| *pending -= totals),
@@ -187,7 +187,7 @@ impl Promises {
                 let later = seen.taken & !seen.compensated & !(bit | (bit - 1));
                 if later != 0 {
                     let other = later.trailing_zeros() + 1;
-                    let text = format!("step {step} of {deal:?} was compensated before step {other}");
+                    let text = text!("step {step} of {deal:?} was compensated before step {other}");
                     findings.violated(&REVERSE, text);
                 }
             }
@@ -201,13 +201,13 @@ impl Promises {
         let name = &self.names[party.index()];
         let step = place + 1;
         if seen.ended.is_some() {
-            findings.violated(&OUTLIVES, format!("{name} took step {step} of {deal:?} after the saga had ended"));
+            findings.violated(&OUTLIVES, text!("{name} took step {step} of {deal:?} after the saga had ended"));
         }
         if self.sequential && seen.taken & ((1 << place) - 1) != (1 << place) - 1 {
-            findings.violated(&ORDER, format!("{name} took step {step} of {deal:?} before an earlier step"));
+            findings.violated(&ORDER, text!("{name} took step {step} of {deal:?} before an earlier step"));
         }
         if log.is_some_and(|log| !log.open.contains(*deal) && log.done(*deal).is_none()) {
-            findings.violated(&RECORD, format!("{name} took step {step} of {deal:?}, which is not in the log"));
+            findings.violated(&RECORD, text!("{name} took step {step} of {deal:?}, which is not in the log"));
         }
     }
 
@@ -220,7 +220,7 @@ impl Promises {
                     let slip = log.and_then(|log| log.open.get(*deal)).map(|saga| &saga.slip);
                     let passed = slip.and_then(|slip| slip.pivot).is_some_and(|pivot| left & 1 << pivot == 0);
                     if passed {
-                        findings.violated(&PIVOT, format!("{deal:?} turns back although its pivot is done"));
+                        findings.violated(&PIVOT, text!("{deal:?} turns back although its pivot is done"));
                     }
                 }
                 Mark::Ended { done, steps } => self.ended(*deal, *done, (1 << steps) - 1, findings),
@@ -243,7 +243,7 @@ impl Promises {
         };
         if let Some((set, what)) = wrong {
             let end = if done { "done" } else { "compensated" };
-            findings.violated(&WHOLE, format!("{deal:?} has ended as {end}, and step {} {what}", steps(set)));
+            findings.violated(&WHOLE, text!("{deal:?} has ended as {end}, and step {} {what}", steps(set)));
         }
         if done {
             let sum = seen.sum;
@@ -281,7 +281,7 @@ impl Promises {
                 Some(true) => "says that it is done",
                 Some(false) => "says that it is compensated",
             };
-            findings.violated(&TOLD, format!("the application was told \"{answer:?}\", but the log {log}"));
+            findings.violated(&TOLD, text!("the application was told \"{answer:?}\", but the log {log}"));
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::business::DealId;
 use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::{Stats, World};
+use faultlab_core::text;
 
 /// How many delays of messages and disks an application waits for: to begin, to try and to decide, each there and back.
 const STEPS: u64 = 12;
@@ -52,7 +53,7 @@ fn good_path(config: &Config) -> GoodPath {
 /// Transactions that the manager has decided and not finished.
 fn open(world: &World<Msg>, manager: NodeId) -> Vec<Task> {
     let task = |(deal, global): (DealId, &Global)| {
-        let mut task = Task::new(manager, format!("has not finished {deal:?}"));
+        let mut task = Task::new(manager, text!("has not finished {deal:?}"));
         task.due = global.due;
         task
     };
@@ -66,7 +67,7 @@ fn reserved(world: &World<Msg>, manager: NodeId) -> Vec<Task> {
     let mut tasks = Vec::new();
     for node in (0..manager.0).map(NodeId) {
         let deals = world.node(node).disk().books.ledger.holds().map(|(deal, _)| deal).filter(is_decided);
-        tasks.extend(deals.map(|deal| Task::new(node, format!("holds a reservation for {deal:?}"))));
+        tasks.extend(deals.map(|deal| Task::new(node, text!("holds a reservation for {deal:?}"))));
     }
     tasks
 }

@@ -11,6 +11,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange, has_wrong_clock};
 
@@ -38,16 +39,16 @@ enum Branch {
 impl Stage for Branch {
     fn cell(self, node: NodeId, _: usize) -> Cell {
         let (text, ink) = match self {
-            Self::Untried => (format!("{node}: no try yet"), Ink::Quiet),
-            Self::Refused => (format!("{node}: try refused"), Ink::Plain),
-            Self::Reserved => (format!("{node}: reserved"), Ink::Pending),
-            Self::Confirmed => (format!("{node}: confirmed"), Ink::Done),
-            Self::Cancelled => (format!("{node}: released"), Ink::Plain),
-            Self::CancelledEarly => (format!("{node}: cancelled before its try"), Ink::Plain),
-            Self::LateTryRefused => (format!("{node}: late try refused"), Ink::Done),
-            Self::Hanging => (format!("{node}: still reserved"), Ink::Wrong),
-            Self::Forgotten => (format!("{node}: reservation lost"), Ink::Wrong),
-            Self::Lost => (format!("{node}: released, not confirmed"), Ink::Wrong),
+            Self::Untried => (text!("{node}: no try yet"), Ink::Quiet),
+            Self::Refused => (text!("{node}: try refused"), Ink::Plain),
+            Self::Reserved => (text!("{node}: reserved"), Ink::Pending),
+            Self::Confirmed => (text!("{node}: confirmed"), Ink::Done),
+            Self::Cancelled => (text!("{node}: released"), Ink::Plain),
+            Self::CancelledEarly => (text!("{node}: cancelled before its try"), Ink::Plain),
+            Self::LateTryRefused => (text!("{node}: late try refused"), Ink::Done),
+            Self::Hanging => (text!("{node}: still reserved"), Ink::Wrong),
+            Self::Forgotten => (text!("{node}: reservation lost"), Ink::Wrong),
+            Self::Lost => (text!("{node}: released, not confirmed"), Ink::Wrong),
         };
         Cell::new(text, ink)
     }
@@ -72,7 +73,7 @@ pub(super) struct Reservations {
 impl Reservations {
     pub(super) fn new(config: &Config) -> Self {
         Self {
-            board: Board::new(&config.business, TRANSACTIONS, |number| format!("transaction {number}")),
+            board: Board::new(&config.business, TRANSACTIONS, |number| text!("transaction {number}")),
             manager: NodeId(config.business.parties()),
             releases_on_expiry: config.expiry.is_some() && config.on_expiry == OnExpiry::Release,
             early_cancels: Vec::new(),
@@ -96,46 +97,44 @@ impl Reservations {
         let sentence = match (message, before) {
             (Msg::Tried { .. }, Branch::CancelledEarly) if exchange.has_counted(HANGING_TRIES) => {
                 transaction.set(node, Branch::LateTryRefused);
-                format!(
+                text!(
                     "The try of transaction {number} reaches {node} after its cancel. {node} remembers the cancel, and reserves nothing."
                 )
             }
             // After a decision, the reason may also be a cancel that is not on the disk yet.
             (Msg::Tried { reserved: false, .. }, Branch::Untried) if !is_decided => {
                 transaction.set(node, Branch::Refused);
-                format!("{node} refuses the try of transaction {number}, because too little is available.")
+                text!("{node} refuses the try of transaction {number}, because too little is available.")
             }
             (Msg::Done { .. }, Branch::Untried) if exchange.has_counted(EMPTY_CANCELS) => {
                 transaction.set(node, Branch::CancelledEarly);
                 self.early_cancels.push((node, deal));
-                format!("The cancel of transaction {number} reaches {node}, which has reserved nothing for it.")
+                text!("The cancel of transaction {number} reaches {node}, which has reserved nothing for it.")
             }
             (Msg::Abort { .. }, _) if exchange.has_counted(TRIES_TIMED_OUT) => {
-                format!("A try of transaction {number} is not answered in time, so {node} asks the manager to cancel.")
+                text!("A try of transaction {number} is not answered in time, so {node} asks the manager to cancel.")
             }
             (Msg::Submit { .. }, _) if exchange.has_counted(TRIES_TIMED_OUT) => {
-                format!(
-                    "A try of transaction {number} is not answered in time, but {node} asks the manager to confirm."
-                )
+                text!("A try of transaction {number} is not answered in time, but {node} asks the manager to confirm.")
             }
             (Msg::Cancel { .. }, _) if !is_decided && exchange.has_counted(TIMEOUTS) && is_clock_wrong => {
-                format!(
+                text!(
                     "By its own clock, the manager has waited too long for a request to confirm or cancel transaction {number}."
                 )
             }
             (Msg::Cancel { .. }, _) if !is_decided && exchange.has_counted(TIMEOUTS) => {
-                format!("The manager has waited too long for a request to confirm or cancel transaction {number}.")
+                text!("The manager has waited too long for a request to confirm or cancel transaction {number}.")
             }
             (Msg::Confirm { .. } | Msg::Cancel { .. }, _) if is_scan && exchange.has_counted(CALLS_AGAIN) => {
-                format!("The manager has no answer from {to} about transaction {number}, and calls it again.")
+                text!("The manager has no answer from {to} about transaction {number}, and calls it again.")
             }
             (Msg::Overdue { .. }, _) if is_clock_wrong => {
-                format!(
+                text!(
                     "By its own clock, {node} finds that the reservation of transaction {number} has expired. It asks the manager what to do."
                 )
             }
             (Msg::Overdue { .. }, _) => {
-                format!("The reservation of transaction {number} has expired, so {node} asks the manager what to do.")
+                text!("The reservation of transaction {number} has expired, so {node} asks the manager what to do.")
             }
             _ => return,
         };
@@ -152,9 +151,7 @@ impl Reservations {
                 let number = transaction.number;
                 transaction.key(
                     step,
-                    format!(
-                        "{node} no longer remembers the cancel of transaction {number}, whose try has not arrived."
-                    ),
+                    text!("{node} no longer remembers the cancel of transaction {number}, whose try has not arrived."),
                 );
             }
         }
@@ -169,8 +166,7 @@ impl Reservations {
             if transaction.stage(node) == Branch::Reserved && balances.all(|it| it.held == 0 && it.promised == 0) {
                 let number = transaction.number;
                 transaction.set(node, Branch::Forgotten);
-                transaction
-                    .key(step, format!("{node} has lost its reservation for transaction {number} in the crash."));
+                transaction.key(step, text!("{node} has lost its reservation for transaction {number} in the crash."));
             }
         }
     }
@@ -185,17 +181,17 @@ impl Reservations {
                 _ if transaction.status.is_none() || transaction.has_ended => {}
                 None if log.ended.get(deal).is_none() && transaction.find(|it| it != Branch::Confirmed).is_none() => {
                     transaction.status = Some(Cell::new("lost by the manager", Ink::Plain));
-                    transaction.key(step, format!("The manager has lost its record of transaction {number}, which all participants have already confirmed."));
+                    transaction.key(step, text!("The manager has lost its record of transaction {number}, which all participants have already confirmed."));
                 }
                 None if log.ended.get(deal).is_none() => {
                     transaction.status = Some(lost_cell());
                     transaction
-                        .harm(step, format!("The manager has lost its record of transaction {number} in the crash."));
+                        .harm(step, text!("The manager has lost its record of transaction {number} in the crash."));
                 }
                 Some(global) if global.status == Status::Trying && transaction.outcome.is_some() => {
                     transaction.status = Some(Cell::new("decision lost", Ink::Wrong));
                     transaction
-                        .harm(step, format!("The manager has lost its decision on transaction {number} in the crash."));
+                        .harm(step, text!("The manager has lost its decision on transaction {number} in the crash."));
                 }
                 _ => {}
             }
@@ -222,7 +218,7 @@ impl Reservations {
         if transaction.outcome == Some(true) || transaction.find(|branch| branch == Branch::Confirmed).is_some() {
             while let Some(node) = transaction.find(|branch| branch == Branch::Cancelled) {
                 transaction.set(node, Branch::Lost);
-                transaction.harm(step, format!("Transaction {number} is confirmed, but {node} has released its reservation and does not carry out its part."));
+                transaction.harm(step, text!("Transaction {number} is confirmed, but {node} has released its reservation and does not carry out its part."));
             }
         }
     }
@@ -240,50 +236,50 @@ fn carry_out(
     match (phase, transaction.stage(node)) {
         (Phase::Forward, Branch::Confirmed) if transaction.has_ended => {
             transaction.set(node, Branch::Hanging);
-            transaction.repeat(step, format!("A late copy of a try reaches {node} after transaction {number} has ended. {node} reserves its part a second time."));
+            transaction.repeat(step, text!("A late copy of a try reaches {node} after transaction {number} has ended. {node} reserves its part a second time."));
         }
         (Phase::Forward, _) if transaction.has_ended => {
             transaction.set(node, Branch::Hanging);
-            transaction.harm(step, format!("A late try reaches {node} after transaction {number} has ended. {node} reserves anyway, and the reservation is left hanging."));
+            transaction.harm(step, text!("A late try reaches {node} after transaction {number} has ended. {node} reserves anyway, and the reservation is left hanging."));
         }
         (Phase::Forward, Branch::Confirmed) => {}
         (Phase::Forward, _) => {
             transaction.set(node, Branch::Reserved);
-            transaction.tell(step, format!("{node} accepts the try of transaction {number}, and reserves its part."));
+            transaction.tell(step, text!("{node} accepts the try of transaction {number}, and reserves its part."));
         }
         (Phase::Onward, before)
             if before == Branch::Confirmed || before == Branch::Hanging && transaction.is_repeated =>
         {
             transaction.set(node, Branch::Confirmed);
-            transaction.repeat(step, format!("{node} confirms transaction {number} again, and books its part twice."));
+            transaction.repeat(step, text!("{node} confirms transaction {number} again, and books its part twice."));
         }
         (Phase::Onward, Branch::Reserved | Branch::Hanging) => {
             transaction.set(node, Branch::Confirmed);
-            transaction.tell(step, format!("{node} confirms transaction {number}, which makes its reservation final."));
+            transaction.tell(step, text!("{node} confirms transaction {number}, which makes its reservation final."));
         }
         (Phase::Onward, _) => {
             transaction.set(node, Branch::Confirmed);
-            transaction.harm(step, format!("{node} confirms transaction {number}, although it holds no reservation."));
+            transaction.harm(step, text!("{node} confirms transaction {number}, although it holds no reservation."));
         }
         (Phase::Back, Branch::Reserved) if may_expire && transaction.outcome != Some(false) => {
             transaction.set(node, Branch::Cancelled);
             let sentence = match has_wrong_clock(world, node) {
-                true => format!(
+                true => text!(
                     "By its own clock, {node} finds that the reservation of transaction {number} has expired. It releases it on its own."
                 ),
                 false => {
-                    format!("The reservation of transaction {number} has expired, so {node} releases it on its own.")
+                    text!("The reservation of transaction {number} has expired, so {node} releases it on its own.")
                 }
             };
             transaction.key(step, sentence);
         }
         (Phase::Back, Branch::Reserved | Branch::Hanging) => {
             transaction.set(node, Branch::Cancelled);
-            transaction.tell(step, format!("{node} releases its reservation for transaction {number}."));
+            transaction.tell(step, text!("{node} releases its reservation for transaction {number}."));
         }
         (Phase::Back, _) => {
             transaction
-                .harm(step, format!("{node} cancels transaction {number}, and gives back what it has not reserved."));
+                .harm(step, text!("{node} cancels transaction {number}, and gives back what it has not reserved."));
         }
     }
 }
@@ -291,8 +287,8 @@ fn carry_out(
 fn decide(transaction: &mut Transaction<Branch>, confirms: bool, step: &mut Step) {
     let number = transaction.number;
     let (status, sentence) = match confirms {
-        true => ("being confirmed", format!("The manager decides to confirm transaction {number}.")),
-        false => ("being cancelled", format!("The manager decides to cancel transaction {number}.")),
+        true => ("being confirmed", text!("The manager decides to confirm transaction {number}.")),
+        false => ("being cancelled", text!("The manager decides to cancel transaction {number}.")),
     };
     transaction.status = Some(Cell::new(status, Ink::Pending));
     transaction.tell(step, sentence);
@@ -309,7 +305,7 @@ fn end(transaction: &mut Transaction<Branch>, step: &mut Step) {
     while let Some(node) = transaction.find(|branch| branch == Branch::Reserved) {
         transaction.set(node, Branch::Hanging);
         transaction
-            .harm(step, format!("The manager ends transaction {number}, although {node} still holds its reservation."));
+            .harm(step, text!("The manager ends transaction {number}, although {node} still holds its reservation."));
     }
 }
 
@@ -324,9 +320,7 @@ fn abandon(transaction: &mut Transaction<Branch>, step: &mut Step) {
         transaction.set(node, Branch::Hanging);
         transaction.harm(
             step,
-            format!(
-                "The client is told that transaction {number} is cancelled, but {node} still holds its reservation."
-            ),
+            text!("The client is told that transaction {number} is cancelled, but {node} still holds its reservation."),
         );
     }
 }

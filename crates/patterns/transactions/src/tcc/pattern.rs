@@ -11,11 +11,12 @@ use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::Monitor;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::printable;
 use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_core::text;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
@@ -90,12 +91,12 @@ impl Pattern for Tcc {
     }
 
     /// At rest nothing is open at the manager, and nothing is reserved.
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let waits = |node: &NodeId| {
             let disk = world.node(*node).disk();
             let (open, held) = (disk.log.open.len(), disk.books.ledger.holds().count());
-            let text = (open > 0).then(|| format!("has {}", printable::count(open as u64, "open transaction")));
-            text.or_else(|| (held > 0).then(|| format!("holds {}", printable::count(held as u64, "reservation"))))
+            let text = (open > 0).then(|| text!("has {}", printable::count(open as u64, "open transaction")));
+            text.or_else(|| (held > 0).then(|| text!("holds {}", printable::count(held as u64, "reservation"))))
                 .map(|text| (*node, text))
         };
         core.iter().filter_map(waits).collect()

@@ -16,6 +16,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::table::Table;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const EMPTY: Property = Property::always(
     "an-empty-cancel-changes-nothing",
@@ -140,7 +141,7 @@ impl Promises {
             Phase::Back => (&mut seen.cancelled, "cancelled"),
         };
         if *set & bit != 0 {
-            findings.violated(&ONCE, format!("{name} has {word} {deal:?} a second time"));
+            findings.violated(&ONCE, text!("{name} has {word} {deal:?} a second time"));
         } else {
             *set |= bit;
             if *phase == Phase::Onward {
@@ -156,15 +157,15 @@ impl Promises {
                 Phase::Back => (&EMPTY, "gave back for"),
                 _ => (&FOLLOWS, "confirmed"),
             };
-            findings.violated(claim, format!("{name} {text} {deal:?}, for which it had reserved nothing"));
+            findings.violated(claim, text!("{name} {text} {deal:?}, for which it had reserved nothing"));
         }
         if *phase == Phase::Forward && seen.ended {
-            findings.violated(&RELEASED, format!("{name} has reserved for {deal:?}, which has ended"));
+            findings.violated(&RELEASED, text!("{name} has reserved for {deal:?}, which has ended"));
         }
         if seen.confirmed != 0 && seen.cancelled != 0 {
             let [confirmed, cancelled] =
                 [seen.confirmed, seen.cancelled].map(|set| &self.names[set.trailing_zeros() as usize]);
-            findings.violated(&ATOMIC, format!("{deal:?} is confirmed at {confirmed} and cancelled at {cancelled}"));
+            findings.violated(&ATOMIC, text!("{deal:?} is confirmed at {confirmed} and cancelled at {cancelled}"));
         }
     }
 
@@ -194,10 +195,8 @@ impl Promises {
         let cancelled = seen.cancelled;
         if seen.decided.replace(confirm).is_some_and(|before| before != confirm) {
             let (now, before) = if confirm { ("confirm", "cancel") } else { ("cancel", "confirm") };
-            findings.violated(
-                &STANDS,
-                format!("the manager decided to {now} {deal:?}, after it had decided to {before} it"),
-            );
+            findings
+                .violated(&STANDS, text!("the manager decided to {now} {deal:?}, after it had decided to {before} it"));
         }
         if confirm {
             findings.reached(&HAPPENED);
@@ -215,12 +214,12 @@ impl Promises {
         let seen = self.deals.get_or_insert_with(deal, Seen::default);
         seen.ended = true;
         if seen.decided == Some(true) && seen.confirmed == 0 && seen.tried & !seen.cancelled == 0 {
-            findings.violated(&TOLD, format!("{deal:?} has ended as confirmed, but no participant has carried it out"));
+            findings.violated(&TOLD, text!("{deal:?} has ended as confirmed, but no participant has carried it out"));
         }
         let left = seen.tried & !(seen.confirmed | seen.cancelled);
         if left != 0 {
             let name = &self.names[left.trailing_zeros() as usize];
-            findings.violated(&RELEASED, format!("{deal:?} has ended, but {name} still holds its reservation"));
+            findings.violated(&RELEASED, text!("{deal:?} has ended, but {name} still holds its reservation"));
         }
     }
 
@@ -233,7 +232,7 @@ impl Promises {
                 Status::Trying => "its application is silent",
                 Status::Confirming | Status::Cancelling => "participants have not answered",
             };
-            findings.violated(&TAKEN_UP, format!("the manager skips {deal:?}, which is due, and {text}"));
+            findings.violated(&TAKEN_UP, text!("the manager skips {deal:?}, which is due, and {text}"));
         }
     }
 
@@ -253,7 +252,7 @@ impl Promises {
                 Standing::Decided(true) => "says that it is confirmed",
                 Standing::Decided(false) => "says that it is cancelled",
             };
-            findings.violated(&TOLD, format!("the application was told \"{answer:?}\", but the manager's log {log}"));
+            findings.violated(&TOLD, text!("the application was told \"{answer:?}\", but the manager's log {log}"));
         }
     }
 }

@@ -10,6 +10,7 @@ use faultlab_check::{Backlog, Deadline, GoodPath, Monitor, Service, Task};
 use faultlab_core::actor::Counter;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::{Stats, World};
+use faultlab_core::text;
 
 /// How many delays of messages and disks a client waits for: locks, votes and the decision, each there and back, and once for those
 /// whom it meets.
@@ -64,14 +65,14 @@ fn open(world: &World<Msg>, servers: u32) -> Vec<Task> {
     for node in (0..servers).map(NodeId) {
         if let Some(participant) = world.actor::<Participant>(node) {
             for (txn, work) in participant.working.iter() {
-                let task = Task::new(node, format!("has not voted for {txn}"));
+                let task = Task::new(node, text!("has not voted for {txn}"));
                 // Each stay in the queue is a task of its own.
                 tasks.push(if work.local.is_some() { task.until(work.since) } else { task });
             }
-            tasks.extend(participant.doubts.iter().map(|(txn, _)| Task::new(node, format!("is in doubt about {txn}"))));
+            tasks.extend(participant.doubts.iter().map(|(txn, _)| Task::new(node, text!("is in doubt about {txn}"))));
         } else if let Some(coordinator) = world.actor::<Coordinator>(node) {
             let active = coordinator.active.iter().filter(|(_, active)| active.stage != Stage::Local);
-            tasks.extend(active.map(|(txn, _)| Task::new(node, format!("has not finished {txn}"))));
+            tasks.extend(active.map(|(txn, _)| Task::new(node, text!("has not finished {txn}"))));
         }
     }
     tasks

@@ -11,11 +11,12 @@ use super::properties::Promises;
 use super::{COUNTERS, liveness, studies, vary};
 use crate::business::{Deal, Deals, Party};
 use faultlab_check::{Monitor, NeedsAnswer};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::Span;
 use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
+use faultlab_core::text;
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Study;
 use faultlab_scenario::{
@@ -104,7 +105,7 @@ impl Pattern for TwoPhaseCommit {
     }
 
     /// Participants of the core that are in doubt are blocked: they hold what others want, and wait for who does not come.
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let blocked = |node: &NodeId| {
             let participant = world.actor::<Participant>(*node)?;
             let txn = participant.doubts.iter().next()?.0;
@@ -114,7 +115,7 @@ impl Pattern for TwoPhaseCommit {
                 .filter(|(_, holder)| *holder == txn)
                 .map(|(item, _)| item.to_string())
                 .collect();
-            Some((*node, format!("is blocked: in doubt about {txn}, and holds {}", items.join(" "))))
+            Some((*node, text!("is blocked: in doubt about {txn}, and holds {}", items.join(" "))))
         };
         core.iter().filter_map(blocked).collect()
     }

@@ -14,6 +14,7 @@ use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const MOVES: Property = Property::always(
     "no-stall-when-healthy",
@@ -153,13 +154,13 @@ impl Stalls {
         let lists = |stall| period.stalls.iter().find(|(known, _)| *known == stall).map_or(0, |(_, lists)| *lists);
         period.stalls = period.list(world).into_iter().map(|stall| (stall, lists(stall) + 1)).collect();
         let text = match period.stalls.iter().find(|(_, lists)| *lists == LISTS) {
-            Some((Stall::Server(node, what, txn), _)) => format!("{} {what} {txn}", world.info(*node).name),
+            Some((Stall::Server(node, what, txn), _)) => text!("{} {what} {txn}", world.info(*node).name),
             Some((Stall::Client(node, op), _)) => {
-                format!("{} has not received the outcome of {op}", world.info(*node).name)
+                text!("{} has not received the outcome of {op}", world.info(*node).name)
             }
             None => return,
         };
-        findings.violated(&MOVES, format!("{text}, and nothing has gone wrong for {}", now.since(since)));
+        findings.violated(&MOVES, text!("{text}, and nothing has gone wrong for {}", now.since(since)));
         self.look_at = Time::MAX;
     }
 }
@@ -192,7 +193,7 @@ impl Monitor<Msg> for Stalls {
             if let HistoryEvent::Return { id, ret: Some(Answer::Aborted(Why::Forgotten)), .. } = event
                 && is_undisturbed(world)
             {
-                findings.violated(&CAUSE, format!("a participant has forgotten the transaction of {id}"));
+                findings.violated(&CAUSE, text!("a participant has forgotten the transaction of {id}"));
             }
         }
     }

@@ -215,12 +215,12 @@ pub(super) fn check_history(cluster: &Cluster, world: &World<Msg>, findings: &mu
         Verdict::Pass => findings.remark(Remark::new("History", judgement.headline)),
         Verdict::Unknown => findings.unknown(ANSWERS.name, judgement.headline),
         Verdict::Fail if cluster.servers.iter().any(|server| server.is_restored) => {
-            return violated(&ANSWERS, "snapshot-lacks-values", judgement.headline);
+            return violated(&ANSWERS, "snapshot-lacks-values", judgement.headline.into());
         }
         Verdict::Fail if !cluster.stage.has_raft() && cluster.servers[0].restarted.is_some() => {
             return forgotten(cluster, NodeId(0), &ANSWERS, "forgets-writes", &judgement.headline);
         }
-        Verdict::Fail => return violated(&ANSWERS, "not-linearizable", judgement.headline),
+        Verdict::Fail => return violated(&ANSWERS, "not-linearizable", judgement.headline.into()),
     }
     Ok(())
 }

@@ -5,6 +5,7 @@
 use super::experiment::{Culprit, Experiment};
 use crate::graph::paths::{if_awaited, slowest_path, through_failing_caller, widest_path};
 use crate::graph::{CallGraph, Cause, Effect, FaultTarget, Health, Phase, background, causes, sentence, times};
+use faultlab_core::engine::Text;
 use faultlab_core::engine::ordered::Sorting;
 use std::cmp::Reverse;
 use std::ops::Range;
@@ -102,7 +103,7 @@ fn targets(graph: &CallGraph, culprit: &Culprit, guilty: &[&str]) -> Vec<Cause> 
             phases: Vec::new(),
             effect: Effect::None,
             path: Vec::new(),
-            text: String::new(),
+            text: Text::default(),
         };
         seen.extend(service.map(unseen));
     }

@@ -68,7 +68,15 @@ impl Counterexample {
             let document = write::document(&file, &settings.about().usual, settings.tables());
             let Witness { steps, repeats_after, .. } = witness;
             let needs_stopped_clocks = gap.is_none();
-            return Ok(Self { property, seen, steps, repeats_after, is_shortest, needs_stopped_clocks, document });
+            return Ok(Self {
+                property,
+                seen: seen.into(),
+                steps,
+                repeats_after,
+                is_shortest,
+                needs_stopped_clocks,
+                document,
+            });
         }
         Err(CheckError::new(
             format!("`{property}` broke in the search, but not in a run of the same steps"),

@@ -217,7 +217,7 @@ fn broken(report: &RunReport) -> Vec<Broken> {
     let broken = report.properties.iter().filter_map(|property| match &property.judged.standing {
         PropertyStatus::Broken(violation) => {
             let text = violation.text.clone();
-            Some(Broken { property: property.judged.claim.name, time: violation.time, text })
+            Some(Broken { property: property.judged.claim.name, time: violation.time, text: text.into() })
         }
         _ => None,
     });

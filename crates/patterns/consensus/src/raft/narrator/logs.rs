@@ -7,6 +7,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 
 #[derive(Default)]
@@ -78,22 +79,22 @@ impl Logs {
         let first = same + 1;
         if has_restarted && same < seen.promised {
             step.key(match disk.last_index() {
-                0 => format!("{node} restarts with an empty log. It has lost entries on which the cluster counted."),
-                _ => format!(
+                0 => text!("{node} restarts with an empty log. It has lost entries on which the cluster counted."),
+                _ => text!(
                     "{node} restarts, and has lost its log from entry {first} on. The cluster counted on that entry."
                 ),
             });
         } else if !has_restarted && let Some(old) = seen.log.get(same) {
             match self.committed.get(same).filter(|(fingerprint, _)| Some(*fingerprint) == *old) {
-                None => step.routine(format!(
+                None => step.routine(text!(
                     "{node} drops its log from entry {first} on, in favour of the leader's. Nothing of it was committed."
                 )),
                 // A late append may replace a copy of an entry that others have committed in a later term.
                 Some((_, term)) if *term > disk.term => {}
                 Some(_) if disk.last_index() == same as Index => {
-                    step.harm(format!("{node} erases its log from entry {first} on, although that entry was committed."));
+                    step.harm(text!("{node} erases its log from entry {first} on, although that entry was committed."));
                 }
-                Some(_) => step.harm(format!(
+                Some(_) => step.harm(text!(
                     "{node} overwrites its log from entry {first} on, although that entry was committed."
                 )),
             }
@@ -112,7 +113,7 @@ impl Logs {
             && disk.fingerprint(known).is_some_and(|own| own != *committed)
         {
             seen.has_diverged = true;
-            step.harm(format!("{node} applies an entry that contradicts one that was committed earlier."));
+            step.harm(text!("{node} applies an entry that contradicts one that was committed earlier."));
         }
         let new = (known + 1..=applied).map_while(|index| disk.fingerprint(index));
         self.committed.extend(new.map(|fingerprint| (fingerprint, disk.term)));
@@ -123,9 +124,7 @@ impl Logs {
         let Some(last) = self.committed.iter().rposition(|(_, term)| *term < disk.term) else { return };
         let index = last as Index + 1;
         if index >= disk.start().index && disk.fingerprint(index) != Some(self.committed[last].0) {
-            step.harm(format!(
-                "The new leader {node} lacks entry {index}, which was committed and must never be lost."
-            ));
+            step.harm(text!("The new leader {node} lacks entry {index}, which was committed and must never be lost."));
         }
     }
 }

@@ -7,6 +7,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::Time;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 
 /// The index of a write in the log, and the value that it left.
@@ -60,7 +61,7 @@ impl Reads {
                         if self.missed.insert(key, index) == Some(index) {
                             continue;
                         }
-                        step.harm(format!(
+                        step.harm(text!(
                             "{client} reads the key {key}, and misses a write that was acknowledged before the read began."
                         ));
                     }

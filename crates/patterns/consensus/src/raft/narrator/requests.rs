@@ -5,10 +5,11 @@ use crate::raft::server::core_of;
 use crate::raft::{Answer, Command, Msg, Op, Output, Store};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Input, OpId};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 use std::collections::VecDeque;
@@ -110,7 +111,7 @@ impl Requests {
         let missing: Vec<_> = missing.take(MAX_ROWS).map(|write| write.request).collect();
         self.acknowledged.retain(|write| !is_missing(write));
         for request in missing {
-            let cell = Cell::new(format!("acknowledged, but the later leader {node} lacks it"), Ink::Wrong);
+            let cell = Cell::new(text!("acknowledged, but the later leader {node} lacks it"), Ink::Wrong);
             self.show_wrong(request, vec![cell], step);
         }
     }
@@ -127,7 +128,7 @@ impl Requests {
     /// Hides a row, unless it is still one of the latest or one that went wrong.
     fn hide(&self, number: Option<usize>, step: &mut Step) {
         if let Some(number) = number.filter(|it| !self.latest.contains(it) && !self.wrong.contains(it)) {
-            step.show(TITLE, &row_name(number), Vec::new());
+            step.show(TITLE, row_name(number), Vec::new());
         }
     }
 }
@@ -136,31 +137,31 @@ impl Request {
     fn show(self, answer: Vec<Cell>, step: &mut Step) {
         let client = self.client;
         let question = match self.op {
-            Op::Get { key } => format!("{client}: get {key}"),
-            Op::Change(Command::Put { key, value }) => format!("{client}: put {key} = {value}"),
-            Op::Change(Command::Delete { key }) => format!("{client}: delete {key}"),
+            Op::Get { key } => text!("{client}: get {key}"),
+            Op::Change(Command::Put { key, value }) => text!("{client}: put {key} = {value}"),
+            Op::Change(Command::Delete { key }) => text!("{client}: delete {key}"),
             Op::Change(Command::CompareAndSet { key, expected: Some(expected), value }) => {
-                format!("{client}: set {key} = {value} if it is {expected}")
+                text!("{client}: set {key} = {value} if it is {expected}")
             }
             Op::Change(Command::CompareAndSet { key, expected: None, value }) => {
-                format!("{client}: set {key} = {value} if it has no value")
+                text!("{client}: set {key} = {value} if it has no value")
             }
-            Op::Admin(_) => format!("{client}: admin request"),
+            Op::Admin(_) => text!("{client}: admin request"),
         };
         let mut cells = vec![Cell::new(question, Ink::Plain)];
         cells.extend(answer);
-        step.show(TITLE, &row_name(self.number), cells);
+        step.show(TITLE, row_name(self.number), cells);
     }
 }
 
-fn row_name(number: usize) -> String {
-    format!("request {number}")
+fn row_name(number: usize) -> Text {
+    text!("request {number}")
 }
 
 fn answer_cell(answer: Option<Answer>, outcome: Outcome) -> Cell {
     match (answer, outcome) {
         (Some(Answer::Done { output: Output::Value(Some(value)), .. }), _) => {
-            Cell::new(format!("value {value}"), Ink::Plain)
+            Cell::new(text!("value {value}"), Ink::Plain)
         }
         (Some(Answer::Done { output: Output::Value(None), .. }), _) => Cell::new("no value", Ink::Plain),
         (Some(Answer::Done { output: Output::Swapped(false), .. }), _) => Cell::new("not swapped", Ink::Plain),

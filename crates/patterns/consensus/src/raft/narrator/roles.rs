@@ -4,8 +4,9 @@ use crate::raft::disk::Term;
 use crate::raft::message::{CoreTimer, Message};
 use crate::raft::{Core, Msg, Store, Timer};
 use faultlab_core::actor::Input;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Text};
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 
 #[derive(Default)]
@@ -45,7 +46,7 @@ impl Roles {
         if role != seen.role && !seen.role.is_empty() {
             step.key(seen.explain(node, core, term, input));
         } else if core.is_candidate() && term != seen.term {
-            step.routine(format!("{node} has not won its election, and calls another one for term {term}."));
+            step.routine(text!("{node} has not won its election, and calls another one for term {term}."));
         }
         if role != seen.role || term != seen.term {
             seen.supporters.clear();
@@ -53,7 +54,7 @@ impl Roles {
                 && let first = *self.leaders.entry(term).or_insert(node)
                 && first != node
             {
-                step.harm(format!(
+                step.harm(text!(
                     "Term {term} has had two leaders, {first} and {node}. Raft allows only one in a term."
                 ));
             }
@@ -97,85 +98,85 @@ impl Seen {
     }
 
     /// Why the server has another role than it had.
-    fn explain(&self, node: NodeId, core: &Core<Store>, term: Term, input: &Input<Msg>) -> String {
+    fn explain(&self, node: NodeId, core: &Core<Store>, term: Term, input: &Input<Msg>) -> Text {
         match (self.role, core.role()) {
             (_, "leader") => self.explain_victory(node, core, term),
             (_, "candidate") => self.explain_candidacy(node, core, term, input),
             (_, "pre-candidate") if core.electors() == [node] => {
-                format!("{node} has no leader when its election timeout ends, and prepares an election.")
+                text!("{node} has no leader when its election timeout ends, and prepares an election.")
             }
-            ("candidate", "pre-candidate") => format!(
+            ("candidate", "pre-candidate") => text!(
                 "{node} has not won the election for term {term} in time. It asks the others whether they would vote for it in a new one."
             ),
-            (_, "pre-candidate") => format!(
+            (_, "pre-candidate") => text!(
                 "{node} has not heard from a leader within its election timeout. It asks the others whether they would vote for it."
             ),
             ("leader" | "candidate" | "pre-candidate", _) => self.explain_retreat(node, term, input),
-            (_, "learner") => format!("{node} becomes a learner: its log lists it as a member without a vote."),
-            (_, "standby") => format!("{node} stands by: its log does not list it as a member."),
+            (_, "learner") => text!("{node} becomes a learner: its log lists it as a member without a vote."),
+            (_, "standby") => text!("{node} stands by: its log does not list it as a member."),
             _ if core.electors().contains(&node) => {
-                format!("{node} becomes a follower: its log lists it as a member with a vote.")
+                text!("{node} becomes a follower: its log lists it as a member with a vote.")
             }
-            _ => format!("{node} is a follower until it learns that the loss of its right to vote is committed."),
+            _ => text!("{node} is a follower until it learns that the loss of its right to vote is committed."),
         }
     }
 
-    fn explain_victory(&self, node: NodeId, core: &Core<Store>, term: Term) -> String {
+    fn explain_victory(&self, node: NodeId, core: &Core<Store>, term: Term) -> Text {
         match self.tally(node, core) {
-            Tally::Alone => format!("{node} is the only server with a vote, and becomes the leader for term {term}."),
+            Tally::Alone => text!("{node} is the only server with a vote, and becomes the leader for term {term}."),
             Tally::Majority { votes, voters } => {
-                format!("{node} has {votes} of {voters} votes, a majority, and becomes the leader for term {term}.")
+                text!("{node} has {votes} of {voters} votes, a majority, and becomes the leader for term {term}.")
             }
-            Tally::BothMajorities => format!(
+            Tally::BothMajorities => text!(
                 "{node} has a majority of both the old and the new members, and becomes the leader for term {term}."
             ),
-            Tally::TooFew { votes, voters } => format!(
+            Tally::TooFew { votes, voters } => text!(
                 "{node} makes itself the leader for term {term} with only {votes} of {voters} votes, which is not enough."
             ),
         }
     }
 
-    fn explain_candidacy(&self, node: NodeId, core: &Core<Store>, term: Term, input: &Input<Msg>) -> String {
+    fn explain_candidacy(&self, node: NodeId, core: &Core<Store>, term: Term, input: &Input<Msg>) -> Text {
         match (input, self.tally(node, core)) {
             (Input::Message { from, message: Msg::Raft(Message::TimeoutNow { .. }) }, _) => {
-                format!("{from} hands over to {node}, which calls an election for a new term of office, term {term}.")
+                text!("{from} hands over to {node}, which calls an election for a new term of office, term {term}.")
             }
-            (Input::Timer(_), _) => format!(
+            (Input::Timer(_), _) => text!(
                 "{node} has not heard from a leader within its election timeout. It calls an election for a new term of office, term {term}."
             ),
-            (_, Tally::Majority { votes, voters }) => format!(
+            (_, Tally::Majority { votes, voters }) => text!(
                 "{votes} of {voters} servers would vote for {node}, so it calls an election for a new term of office, term {term}."
             ),
-            _ => format!("{node} expects to win, so it calls an election for a new term of office, term {term}."),
+            _ => text!("{node} expects to win, so it calls an election for a new term of office, term {term}."),
         }
     }
 
     /// Why the server no longer leads, or no longer asks to.
-    fn explain_retreat(&self, node: NodeId, term: Term, input: &Input<Msg>) -> String {
+    fn explain_retreat(&self, node: NodeId, term: Term, input: &Input<Msg>) -> Text {
         let has_led = self.role == "leader";
         let own = self.term;
         match input {
             Input::Start if has_led => {
-                format!("{node} restarts, and no longer leads: a role does not survive a crash.")
+                text!("{node} restarts, and no longer leads: a role does not survive a crash.")
             }
-            Input::Start => format!("{node} restarts, and no longer asks for votes: a role does not survive a crash."),
+            Input::Start => text!("{node} restarts, and no longer asks for votes: a role does not survive a crash."),
             Input::Timer(Timer::Raft(CoreTimer::Quorum)) => {
-                format!("{node} has not heard from a majority of the servers in time, so it steps down as leader.")
+                text!("{node} has not heard from a majority of the servers in time, so it steps down as leader.")
             }
-            Input::Message { from, .. } if has_led && term > own => format!(
+            Input::Message { from, .. } if has_led && term > own => text!(
                 "{node} learns from {from} that term {term} has begun. It was elected only for term {own}, so it steps down."
             ),
             // A leader has no other reason left.
             _ if has_led => {
-                format!("{node} has committed its own removal from the voters, so it steps down as leader.")
+                text!("{node} has committed its own removal from the voters, so it steps down as leader.")
             }
             Input::Message { from, message: Msg::Raft(Message::Append { .. } | Message::InstallSnapshot { .. }) } => {
-                format!("{node} hears from {from}, the leader for term {term}. It stops asking for votes, and follows.")
+                text!("{node} hears from {from}, the leader for term {term}. It stops asking for votes, and follows.")
             }
             Input::Message { from, .. } => {
-                format!("{node} learns from {from} that the newer term {term} has begun, so it stops asking for votes.")
+                text!("{node} learns from {from} that the newer term {term} has begun, so it stops asking for votes.")
             }
-            _ => format!("{node} has no vote any more, so it stops asking for votes."),
+            _ => text!("{node} has no vote any more, so it stops asking for votes."),
         }
     }
 }

@@ -8,6 +8,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::finished_exchange;
 
@@ -48,17 +49,15 @@ impl Votes {
                     && let Some(candidate) = candidates.last()
                 {
                     step.key(match *candidate == node {
-true => format!("{node} restarts, and has forgotten that it voted for itself in term {term}. So it can vote again in that term."),
-false => format!("{node} restarts, and has forgotten that it voted for {candidate} in term {term}. So it can vote again in that term."),
+true => text!("{node} restarts, and has forgotten that it voted for itself in term {term}. So it can vote again in that term."),
+false => text!("{node} restarts, and has forgotten that it voted for {candidate} in term {term}. So it can vote again in that term."),
 });
                 }
             }
             Input::Message { from, message: Msg::Raft(Message::Vote { term, granted: true, pre: false }) } => {
                 let is_new = self.cast(from, term, node, step);
                 if is_new && world.is_up(from) && free_from(&world.node(from).disk().raft) <= term {
-                    step.key(format!(
-                        "{node} gets a vote for term {term} that {from} has already forgotten in a crash."
-                    ));
+                    step.key(text!("{node} gets a vote for term {term} that {from} has already forgotten in a crash."));
                 }
             }
             // A candidate has voted for itself.
@@ -76,10 +75,10 @@ false => format!("{node} restarts, and has forgotten that it voted for {candidat
             return false;
         }
         match candidates.last() {
-            Some(first) => step.key(format!(
+            Some(first) => step.key(text!(
                 "{voter} has voted twice in term {term}, for {first} and for {candidate}. A server has only one vote in a term."
             )),
-            None if voter != candidate => step.routine(format!("{voter} has voted for {candidate} in term {term}.")),
+            None if voter != candidate => step.routine(text!("{voter} has voted for {candidate} in term {term}.")),
             None => {}
         }
         candidates.push(candidate);

@@ -20,6 +20,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const FRESH: &str = "reads-are-fresh";
 const RIGHT: &str = "answers-match-the-log";
@@ -126,7 +127,7 @@ impl Answers {
         };
         if let Some(key) = found {
             let (has, expected) = (look.core.machine().get(key), self.value(key, applied));
-            let text = format!("{} has {has:?} in {key} after entry {applied}; the log says {expected:?}", look.name());
+            let text = text!("{} has {has:?} in {key} after entry {applied}; the log says {expected:?}", look.name());
             findings.broken(RIGHT, text);
         }
     }
@@ -175,7 +176,7 @@ impl Answers {
         let Some(Open { op, floor }) = self.open.remove(&id) else { return };
         self.acknowledged = self.acknowledged.max(revision);
         if revision > self.effects.end() {
-            let text = format!("{id} was answered from entry {revision}, which no server has applied");
+            let text = text!("{id} was answered from entry {revision}, which no server has applied");
             return findings.broken(RIGHT, text);
         }
         match op {
@@ -184,12 +185,12 @@ impl Answers {
                 // Of the distant past only that it is past is known.
                 if output != expected && revision >= self.effects.start() {
                     let text =
-                        format!("{id} read {output:?} from {key} at revision {revision}; the value was {expected:?}");
+                        text!("{id} read {output:?} from {key} at revision {revision}; the value was {expected:?}");
                     findings.broken(RIGHT, text);
                 }
                 let is_harmless = |index| self.has_local_reads && self.effects.get(index) == Some(&None);
                 if !(revision + 1..=floor).all(is_harmless) {
-                    let text = format!(
+                    let text = text!(
                         "{id} read {key} as of revision {revision}, after revision {floor} had been seen by a client"
                     );
                     findings.broken(FRESH, text);
@@ -198,16 +199,15 @@ impl Answers {
             Op::Admin(_) => {}
             Op::Change(command) => {
                 if revision <= floor {
-                    let text =
-                        format!("{id}, {command:?}, was answered at revision {revision}, but began after {floor}");
+                    let text = text!("{id}, {command:?}, was answered at revision {revision}, but began after {floor}");
                     findings.broken(RIGHT, text);
                 }
                 let effect = self.effects.get(revision).copied().flatten();
                 if effect != Some((client, command, output)) {
                     let happened = effect.map_or("nothing took effect there".into(), |(by, command, output)| {
-                        format!("there {command:?} of {} took effect, {output:?}", world.info(by).name)
+                        text!("there {command:?} of {} took effect, {output:?}", world.info(by).name)
                     });
-                    let text = format!("{id}, {command:?}, was answered {output:?} at revision {revision}; {happened}");
+                    let text = text!("{id}, {command:?}, was answered {output:?} at revision {revision}; {happened}");
                     findings.broken(RIGHT, text);
                 }
             }

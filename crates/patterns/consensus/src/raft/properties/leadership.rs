@@ -12,6 +12,7 @@ use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::Counter;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const STAYS: Property = Property::always(
     "leaders-stay-when-healthy",
@@ -89,7 +90,7 @@ impl Leadership {
             let up = world.ids().take(self.voters).filter(|node| world.is_up(*node)).count();
             let alone = now.since(fault_free_since.max(self.led));
             if must_elect && 2 * up > self.voters && alone > longest.times(ELECTIONS) {
-                findings.violated(&RETURNS, format!("there has been no leader for {alone}, and {up} servers are up"));
+                findings.violated(&RETURNS, text!("there has been no leader for {alone}, and {up} servers are up"));
             }
             return;
         };
@@ -105,7 +106,7 @@ impl Leadership {
             let healthy_for = led.since(fault_free_since.max(since));
             if in_time && healthy_for > longest.times(3) {
                 let name = |node: NodeId| &world.info(node).name;
-                let text = format!(
+                let text = text!(
                     "{} replaced {}, which had led since term {term}, and nothing had gone wrong for {healthy_for}",
                     name(node),
                     name(old)

@@ -11,6 +11,7 @@ use crate::raft::{Config, Core, Msg, Reads, Store};
 use faultlab_check::{Backlog, Monitor, Service, Task};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// How many delays of messages and disks make up the longest way from a request to its answer: two redirections, an append that is
 /// refused once, and a read that waits for the leader's first entry.
@@ -61,15 +62,15 @@ fn followers(world: &World<Msg>, leader: NodeId, core: &Core<Store>, disk: &Raft
     let own = (core.commit() + 1..=disk.last_index()).find(|index| disk.term_at(*index) == Some(disk.term));
     let holds = |node, index| core_of(world, node).is_some_and(|(_, disk)| disk.last_index() >= index);
     if own.is_some_and(|index| suffice(&voters(core, disk), |node| holds(node, index))) {
-        tasks.push(Task::new(leader, format!("has not committed entry {}, which a majority holds", core.commit() + 1)));
+        tasks.push(Task::new(leader, text!("has not committed entry {}, which a majority holds", core.commit() + 1)));
     }
     for node in core.electors().into_iter().filter(|node| *node != leader) {
         let Some((follower, _)) = core_of(world, node) else { continue };
         if follower.leader_hint() != Some(leader) {
             // With the term, because the same server may lead again at the next look.
-            tasks.push(Task::new(node, format!("does not follow {} in term {}", world.info(leader).name, disk.term)));
+            tasks.push(Task::new(node, text!("does not follow {} in term {}", world.info(leader).name, disk.term)));
         } else if follower.commit() < core.commit() {
-            tasks.push(Task::new(node, format!("lacks entry {} of what is committed", follower.commit() + 1)));
+            tasks.push(Task::new(node, text!("lacks entry {} of what is committed", follower.commit() + 1)));
         }
     }
     tasks
@@ -85,7 +86,7 @@ fn admin_requests(world: &World<Msg>, leader: NodeId, core: &Core<Store>, patien
             core.electors().into_iter().filter_map(|node| core_of(world, node)).map(|(_, disk)| disk.last_index());
         let held: u64 = lengths.filter(|length| *length < at).sum();
         let task =
-            Task::new(leader, format!("has not finished the change of members {op} (newcomers hold {held} entries)"));
+            Task::new(leader, text!("has not finished the change of members {op} (newcomers hold {held} entries)"));
         // Newcomers may take ten election timeouts to catch up.
         tasks.push(match learning {
             Some(since) => task.until(since + patience.times(10)),
@@ -94,7 +95,7 @@ fn admin_requests(world: &World<Msg>, leader: NodeId, core: &Core<Store>, patien
     }
     let waits = |(timer, at): (Timer, Option<Time>)| timer == Timer::Raft(CoreTimer::Transfer) && at.is_some();
     if let Some(op) = core.transfer_under_way().filter(|_| !world.timers(leader).any(waits)) {
-        tasks.push(Task::new(leader, format!("has not finished the transfer {op}")));
+        tasks.push(Task::new(leader, text!("has not finished the transfer {op}")));
     }
     tasks
 }

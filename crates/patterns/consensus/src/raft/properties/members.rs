@@ -10,6 +10,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::text;
 use std::mem;
 
 const ONE_AT_A_TIME: &str = "one-change-at-a-time";
@@ -62,11 +63,11 @@ impl Members {
         let (name, (membership, before_it)) = (look.name(), core.membership_indices());
         if before_it > core.commit() {
             let text =
-                format!("{name} appended a membership at {membership} while the one at {before_it} was not committed");
+                text!("{name} appended a membership at {membership} while the one at {before_it} was not committed");
             findings.broken(ONE_AT_A_TIME, text);
         }
         if disk.term_at(core.commit()) != Some(disk.term) {
-            let text = format!(
+            let text = text!(
                 "{name} appended a membership at {membership} and had committed nothing of its term, {}",
                 disk.term
             );
@@ -83,10 +84,10 @@ impl Members {
         }
         let Some(Content::Membership(membership)) = disk.entry(at).map(|entry| &entry.content) else { return };
         if !membership.outgoing.is_empty() {
-            let text = format!("{} leads on with the joint membership at {at}, which is committed", look.name());
+            let text = text!("{} leads on with the joint membership at {at}, which is committed", look.name());
             findings.broken(COMPLETED, text);
         } else if !membership.voters.contains(node) {
-            let text = format!("{} leads on, although entry {at}, which is committed, removed it", look.name());
+            let text = text!("{} leads on, although entry {at}, which is committed, removed it", look.name());
             findings.broken(COMPLETED, text);
         }
     }
@@ -101,14 +102,14 @@ impl Members {
         // A server that is to be the only voter elects itself, and the others hear of it as its followers.
         if content && !self.changed {
             let (name, by) = (look.name(), &look.world.info(candidates[0]).name);
-            let text = format!("{name} had just heard its leader, and gave it up for term {term}, begun by {by}");
+            let text = text!("{name} had just heard its leader, and gave it up for term {term}, begun by {by}");
             findings.broken(CONTENT, text);
         }
         let Some((_, members)) = &self.committed else { return };
         let strangers = candidates.iter().all(|candidate| !members.contains(candidate));
         if content && strangers && members.contains(&look.node) {
             let (name, by) = (look.name(), &look.world.info(candidates[0]).name);
-            let text = format!(
+            let text = text!(
                 "{name} had just heard its leader, and gave it up for term {term}, begun by {by}, which had been removed"
             );
             findings.broken(UNDISTURBED, text);

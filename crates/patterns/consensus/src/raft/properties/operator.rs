@@ -11,6 +11,7 @@ use crate::raft::{Config, Msg};
 use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const TOLD: Property = Property::always(
     "the-operator-is-told-the-truth",
@@ -112,7 +113,7 @@ impl Monitor<Msg> for Operator {
             for (number, request) in admin.arranged() {
                 let Some(since) = self.asked.get_mut(number as usize).and_then(Option::take) else { continue };
                 if !self.was_fulfilled(request, since) {
-                    findings.violated(&TOLD, format!("the operator was told that `{request:?}` is so, and it was not"));
+                    findings.violated(&TOLD, text!("the operator was told that `{request:?}` is so, and it was not"));
                 }
             }
         }

@@ -4,8 +4,9 @@ use crate::raft::counters::{MEMBERSHIP_ENTRIES, TRANSFERS};
 use crate::raft::disk::{Content, RaftDisk};
 use crate::raft::server::core_of;
 use crate::raft::{Core, Msg, Store};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// The server that leads in the latest term, with its core and its disk.
 pub(super) fn leader(world: &World<Msg>) -> Option<(NodeId, &Core<Store>, &RaftDisk<Store>)> {
@@ -57,7 +58,7 @@ pub(crate) fn leadership(world: &World<Msg>) -> Option<u64> {
 
 /// Who of the core has not come to rest, and what it waits for. Its leader may be any server that it can hear. Servers that are not
 /// members wait for nothing.
-pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
     let servers = || core.iter().filter_map(|node| core_of(world, *node).map(|(state, disk)| (*node, state, disk)));
     let Some((latest, voters)) =
         servers().max_by_key(|(_, _, disk)| disk.last()).map(|(_, state, disk)| (state, voters(state, disk)))
@@ -74,11 +75,11 @@ pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Str
         let Some((leader, _, log)) =
             leader.filter(|(leader, ..)| node == *leader || state.leader_hint() == Some(*leader))
         else {
-            return Some((node, format!("waits for a leader in term {}", disk.term)));
+            return Some((node, text!("waits for a leader in term {}", disk.term)));
         };
         let (last, name) = (log.last().index, &world.info(leader).name);
         (state.commit() < last)
-            .then(|| (node, format!("has committed {} of the {last} entries of {name}", state.commit())))
+            .then(|| (node, text!("has committed {} of the {last} entries of {name}", state.commit())))
     };
     servers().filter(|(node, ..)| members.contains(node)).filter_map(waits).collect()
 }

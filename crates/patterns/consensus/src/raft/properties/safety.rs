@@ -20,6 +20,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::mem;
 
 const ELECTION_SAFETY: &str = "election-safety";
@@ -99,7 +100,7 @@ impl Past {
         }
         if same < before && !restarted {
             if server.leads == Some(disk.term) {
-                let text = format!("{name} leads term {} and replaced entry {} of its own log", disk.term, same + 1);
+                let text = text!("{name} leads term {} and replaced entry {} of its own log", disk.term, same + 1);
                 findings.broken(APPEND_ONLY, text);
             }
             let index = same.max(server.log.start()) + 1;
@@ -108,7 +109,7 @@ impl Past {
                 |entry: &&Committed| Some(&entry.fingerprint) == server.log.get(index) && entry.term <= disk.term;
             if let Some(committed) = self.committed.get(index).filter(lost) {
                 let by = &world.info(committed.node).name;
-                let text = format!("{name} replaced entry {index} of its log, which {by} has applied");
+                let text = text!("{name} replaced entry {index} of its log, which {by} has applied");
                 findings.broken_against(SURVIVAL, committed.record, text);
             }
         }
@@ -128,7 +129,7 @@ impl Past {
                 None => seen.push((term, fingerprint)),
                 Some((_, other)) if *other == fingerprint => {}
                 Some(_) => {
-                    let text = format!(
+                    let text = text!(
                         "{name} has an entry of term {term} at index {index}, and so has another server, but their logs differ up to there"
                     );
                     findings.broken(LOG_MATCHING, text);
@@ -154,8 +155,8 @@ impl Past {
         {
             let (name, by) = (&world.info(node).name, &world.info(committed.node).name);
             let text = match node == committed.node {
-                true => format!("{name} has applied other entries than before its restart, at or before index {known}"),
-                false => format!("{name} and {by} have applied different entries at or before index {known}"),
+                true => text!("{name} has applied other entries than before its restart, at or before index {known}"),
+                false => text!("{name} and {by} have applied different entries at or before index {known}"),
             };
             findings.broken_against(STATE_MACHINE_SAFETY, committed.record, text);
         }
@@ -179,7 +180,7 @@ impl Past {
         let name = &world.info(node).name;
         let (first, record) = *self.leaders.entry(term).or_insert((node, world.last_record()));
         if first != node {
-            let text = format!("{name} and {} were both elected in term {term}", world.info(first).name);
+            let text = text!("{name} and {} were both elected in term {term}", world.info(first).name);
             findings.broken_against(ELECTION_SAFETY, record, text);
         }
         // What was committed in this term or later ones was not yet committed when the votes were cast.
@@ -189,9 +190,10 @@ impl Past {
             let by = &world.info(committed.node).name;
             let mut seen = self.seen.get(index).into_iter().flatten();
             let own = seen.find(|(_, fingerprint)| *fingerprint == committed.fingerprint).map_or(0, |(term, _)| *term);
-            let text = format!(
+            let text = text!(
                 "{name} leads term {term} without entry {index} of term {}, which {by} applied in term {}",
-                own, committed.term
+                own,
+                committed.term
             );
             findings.broken_against(COMPLETENESS, committed.record, text);
         }
@@ -200,7 +202,7 @@ impl Past {
 
 /// A server knows less than it did.
 fn look_at_retreat<S: StateMachine>(name: &str, server: &mut Seen, core: &Core<S>, findings: &mut Findings) {
-    let text = format!(
+    let text = text!(
         "{name} had committed up to {} and applied up to {}, and now only up to {} and {}",
         server.commit,
         server.applied,

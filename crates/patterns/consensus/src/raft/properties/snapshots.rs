@@ -14,6 +14,7 @@ use crate::raft::snapshot::Snapshot;
 use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::{LocalTime, Span};
+use faultlab_core::text;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -89,12 +90,12 @@ impl<S: StateMachine> Snapshots<S> {
         let Some(before) = before.filter(|before| *before < applied) else { return };
         let now = look.world.steady_clock(look.node);
         if is_due && now >= *due.get_or_insert(now) + self.grace {
-            let text = format!("{} had applied {before} entries, and its last snapshot covers {covered}", look.name());
+            let text = text!("{} had applied {before} entries, and its last snapshot covers {covered}", look.name());
             findings.broken(SHORT, text);
         }
         let start = look.disk.start().index;
         if start + kept < covered {
-            let text = format!("{} has entries from {} on beside a snapshot up to {covered}", look.name(), start + 1);
+            let text = text!("{} has entries from {} on beside a snapshot up to {covered}", look.name(), start + 1);
             findings.broken(SHORT, text);
         }
     }
@@ -164,7 +165,7 @@ impl<P: Protocol, S: StateMachine> Watcher<P, S> for Snapshots<S> {
         *seen = Some(Arc::clone(snapshot));
         if !self.judge(snapshot) {
             let (name, last) = (look.name(), snapshot.last.index);
-            let text = format!("{name} has a snapshot up to {last} that differs from what replaying the log gives");
+            let text = text!("{name} has a snapshot up to {last} that differs from what replaying the log gives");
             findings.broken(TRUE_TO_LOG, text);
         }
     }

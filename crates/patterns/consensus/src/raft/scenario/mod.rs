@@ -27,8 +27,8 @@ use crate::raft::properties::{Leadership, Operator, liveness, quiescence, rules}
 use crate::raft::server::core_of;
 use crate::raft::{Answer, Bug, Client, Config, Msg, Op, Output, Server};
 use faultlab_check::{Linearizable, Monitor, NeedsAnswer};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::random::Stream;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_history::models::key_value::KeyValue;
@@ -134,7 +134,7 @@ impl Pattern for Raft {
         Tolerance { patience: config.election_timeout.min, drift: config.clock_drift, any_write_lost: true }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         quiescence::unsettled(world, core)
     }
 

@@ -5,9 +5,10 @@ use crate::crdt::client::Client;
 use crate::crdt::message::Msg;
 use faultlab_check::{Findings, Remark};
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{NodeId, Text};
+use faultlab_core::text;
 
 use crate::crdt::Answer;
 use faultlab_core::sim::World;
@@ -26,7 +27,7 @@ impl Observer {
                     && let Err(why) = self.verify(&open, answer)
                 {
                     let name = world.name(*client);
-                    findings.violated(&TRUE, format!("{name} answers `{}` with {answer}, {why}", open.op));
+                    findings.violated(&TRUE, text!("{name} answers `{}` with {answer}, {why}", open.op));
                 }
             }
         }
@@ -40,7 +41,7 @@ impl Observer {
         }
     }
 
-    fn verify(&mut self, open: &Open, answer: &Answer) -> Result<(), String> {
+    fn verify(&mut self, open: &Open, answer: &Answer) -> Result<(), Text> {
         if open.op.is_read() {
             let is_right = open.values.contains(answer) || self.derailed;
             return if is_right { Ok(()) } else { Err("which its replica did not have".into()) };
@@ -48,7 +49,7 @@ impl Observer {
         let needed = self.config.copies;
         let dot = open.dots.iter().rfind(|dot| self.made[*dot].holders.count_ones() >= needed);
         let made = dot.and_then(|dot| self.made.get_mut(dot));
-        let made = made.ok_or_else(|| format!("but the update has fewer copies than {needed}"))?;
+        let made = made.ok_or_else(|| text!("but the update has fewer copies than {needed}"))?;
         made.acknowledged = true;
         made.applied_again = open.dots.len() > 1;
         Ok(())
@@ -59,12 +60,12 @@ impl Observer {
         let acknowledged = self.made.values().filter(|made| made.acknowledged).map(|made| &made.event);
         let lost: Vec<_> = acknowledged.clone().filter(|event| !all.seen().contains(event.dot)).collect();
         let counts = [("acknowledged", acknowledged.count() as u64), ("lost", lost.len() as u64)];
-        let text = format!("{} of {} acknowledged updates are on no replica", counts[1].1, counts[0].1);
+        let text = text!("{} of {} acknowledged updates are on no replica", counts[1].1, counts[0].1);
         if let Some(first) = lost.first().filter(|_| self.judges_loss) {
-            findings.violated(&KEPT, format!("{text}; the first is `{}` ({})", first.op, first.dot));
+            findings.violated(&KEPT, text!("{text}; the first is `{}` ({})", first.op, first.dot));
         }
         if !lost.is_empty() && !self.judges_loss {
-            let note = format!("acknowledged updates were lost, and without `durable`, {} is not judged.", KEPT.name);
+            let note = text!("acknowledged updates were lost, and without `durable`, {} is not judged.", KEPT.name);
             findings.remark(Remark::note(note));
         }
         let mut requests =

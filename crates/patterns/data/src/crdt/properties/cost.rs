@@ -6,6 +6,7 @@ use crate::crdt::replica::JOURNAL;
 use crate::crdt::{Config, HELD_BACK, OVERFLOWS, Replication, STATES};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const BOUNDED: Property = Property::always(
     "overhead-is-bounded",
@@ -52,10 +53,8 @@ impl Monitor<Msg> for Cost {
                 ("updates that wait for copies", replica.unconfirmed.len(), if copies > 1 { usize::MAX } else { 0 }),
             ];
             if let Some((what, size, most)) = sizes.into_iter().find(|(_, size, most)| size > most) {
-                findings.violated(
-                    &BOUNDED,
-                    format!("{} has {size} {what}, and the limit is {most}", world.info(node).name),
-                );
+                findings
+                    .violated(&BOUNDED, text!("{} has {size} {what}, and the limit is {most}", world.info(node).name));
             }
         }
     }
@@ -78,7 +77,7 @@ impl Monitor<Msg> for Cost {
             (!config.push && sent("changes") > pulls, "sent changes that no peer had asked for"),
         ];
         if let Some((_, waste)) = wastes.into_iter().find(|(happened, _)| *happened) {
-            findings.violated(&BOUNDED, format!("a replica {waste}"));
+            findings.violated(&BOUNDED, text!("a replica {waste}"));
         }
     }
 }

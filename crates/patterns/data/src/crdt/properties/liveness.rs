@@ -6,8 +6,9 @@ use crate::crdt::message::Msg;
 use crate::crdt::types::Dots;
 use crate::crdt::{Config, OVERFLOWS, UPDATES};
 use faultlab_check::{Findings, Memory, Monitor, Property};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const SPREADS: Property = Property::always(
     "replicas-converge",
@@ -30,14 +31,14 @@ fn updates(world: &World<Msg>, nodes: &[NodeId]) -> Vector {
     vector
 }
 
-fn lagging(world: &World<Msg>, nodes: &[NodeId], needed: &Vector) -> Vec<(NodeId, String)> {
+fn lagging(world: &World<Msg>, nodes: &[NodeId], needed: &Vector) -> Vec<(NodeId, Text)> {
     let lacks =
-        |node: &NodeId| Some((*node, format!("lacks the update {}", lacking(&updates(world, &[*node]), needed)?)));
+        |node: &NodeId| Some((*node, text!("lacks the update {}", lacking(&updates(world, &[*node]), needed)?)));
     nodes.iter().filter_map(lacks).collect()
 }
 
 /// The replicas that lack an update which another of them has.
-pub(crate) fn behind(world: &World<Msg>, nodes: &[NodeId]) -> Vec<(NodeId, String)> {
+pub(crate) fn behind(world: &World<Msg>, nodes: &[NodeId]) -> Vec<(NodeId, Text)> {
     lagging(world, nodes, &updates(world, nodes))
 }
 
@@ -92,7 +93,7 @@ impl Monitor<Msg> for Spread {
             if let Some((node, lacks)) = lagging(world, &look.nodes, &look.updates).first() {
                 findings.violated(
                     &SPREADS,
-                    format!("{} still {lacks} after {age} without any fault", world.info(*node).name),
+                    text!("{} still {lacks} after {age} without any fault", world.info(*node).name),
                 );
             }
             // A late message can bring an update that no running replica has. Only anti-entropy spreads that one.

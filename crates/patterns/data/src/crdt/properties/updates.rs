@@ -10,6 +10,7 @@ use faultlab_check::Findings;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// With more keys than this, an exchange is judged by the keys of its updates. All keys are compared at the end.
 const FEW_KEYS: usize = 32;
@@ -50,12 +51,12 @@ impl Observer {
         seen.merge(replica.document.seen());
         for (_, dot) in dots {
             let Some(made) = self.made.get_mut(&dot) else {
-                findings.violated(&TRUE, format!("{name} has {dot}, which no client asked for"));
+                findings.violated(&TRUE, text!("{name} has {dot}, which no client asked for"));
                 self.derailed = true;
                 continue;
             };
             if let Some(missing) = lacking(&model.vector, &made.event.past) {
-                let text = format!("{name} has `{}` ({dot}) without the earlier {missing}", made.event.op);
+                let text = text!("{name} has `{}` ({dot}) without the earlier {missing}", made.event.op);
                 findings.violated(&CAUSAL, text);
                 self.derailed = true;
             }
@@ -82,14 +83,14 @@ impl Observer {
         let Some(&(id, op)) = self.requests.get(&request) else { return };
         let (name, view) = (world.name(node), &mut self.views[node.index()]);
         if view.served.insert(request.0, request.1) >= Some(request.1) {
-            findings.violated(&TRUE, format!("{name} applies an old request of {}: `{op}`", world.name(request.0)));
+            findings.violated(&TRUE, text!("{name} applies an old request of {}: `{op}`", world.name(request.0)));
         }
         let event = view.model.event(dot, op, world.local_clock(node));
         let mut made = Made { event, request, holders: 0, acknowledged: false, applied_again: false };
         // A dot is free again if a crash took its update back before any other node learned of it.
         let is_known = |old: &&Made| old.acknowledged && !old.applied_again || old.holders != 1 << node.0;
         if let Some(old) = self.made.get(&dot).filter(is_known) {
-            let text = format!("{name} gives `{op}` the dot {dot}, which an earlier `{}` has", old.event.op);
+            let text = text!("{name} gives `{op}` the dot {dot}, which an earlier `{}` has", old.event.op);
             findings.violated(&UNIQUE, text);
             self.derailed = true;
             self.has_reused_dot = true;
@@ -113,13 +114,13 @@ impl Observer {
         for query in queries {
             let (value, expected) = (document.read(*query), self.views[node.index()].model.read(*query));
             if value != expected && !self.derailed {
-                let text = format!("{name} answers `{query}` with {value}, but its updates {seen} give {expected}");
+                let text = text!("{name} answers `{query}` with {value}, but its updates {seen} give {expected}");
                 findings.violated(&SPECIFIED, text);
                 self.derailed = true;
             }
             if let Some((peer, other)) = twin.map(|(peer, twin)| (peer, twin.read(*query))).filter(|it| it.1 != value) {
                 let peer = &world.info(peer).name;
-                let text = format!("{name} and {peer} both have {seen}, but answer `{query}` with {value} and {other}");
+                let text = text!("{name} and {peer} both have {seen}, but answer `{query}` with {value} and {other}");
                 findings.violated(&CONVERGENT, text);
             }
         }

@@ -14,6 +14,7 @@ use faultlab_check::{Backlog, Findings, GoodPath, Monitor, Property, Service};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const FENCED: Property = Property::always(
     "fences-hold",
@@ -103,7 +104,7 @@ impl Promotions {
             Write::Term(_) | Write::Fence(_) | Write::Log(_) => {
                 findings.violated(
                     &FENCED,
-                    format!(
+                    text!(
                         "{name} writes `{write:?}`, although it is in epoch {} with a fence for epoch {fence}",
                         term.epoch
                     ),
@@ -124,13 +125,13 @@ impl Promotions {
         if self.config.fencing && unfenced > self.config.wait as usize {
             findings.violated(
                 &FENCED,
-                format!("{name} was promoted in epoch {epoch}, and {unfenced} servers were not fenced"),
+                text!("{name} was promoted in epoch {epoch}, and {unfenced} servers were not fenced"),
             );
         }
         if votes < needed {
-            findings.violated(&ELECTED, format!("{name} was promoted in epoch {epoch} with {votes} of {needed} votes"));
+            findings.violated(&ELECTED, text!("{name} was promoted in epoch {epoch} with {votes} of {needed} votes"));
         } else if !self.config.may_promote(primary) {
-            findings.violated(&ELECTED, format!("{name} was promoted, although it is not promotable"));
+            findings.violated(&ELECTED, text!("{name} was promoted, although it is not promotable"));
         }
     }
 }

@@ -7,6 +7,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const WAIT: Property = Property::always(
     "monitors-wait-before-voting",
@@ -53,7 +54,7 @@ impl Monitor<Msg> for Patience {
             let watched = now.since(watch.since);
             if std::mem::replace(&mut watch.voted, new.voted) < new.voted && watched < self.config.down_after {
                 let [name, primary] = [node, disk.term.primary].map(|id| &world.info(id).name);
-                findings.violated(&WAIT, format!("{name} voted to replace {primary} after watching it for {watched}"));
+                findings.violated(&WAIT, text!("{name} voted to replace {primary} after watching it for {watched}"));
             }
         }
     }

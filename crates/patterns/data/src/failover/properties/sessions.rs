@@ -8,6 +8,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const OWN_WRITES: Property = Property::always(
     "clients-read-their-writes",
@@ -63,7 +64,7 @@ impl Monitor<Msg> for Sessions {
                         let writes = self.values.get(&(op.key(), *value)).copied().unwrap_or_default();
                         if writes.open == 0 && writes.acknowledged_at < began {
                             let name = world.name(*client);
-                            findings.violated(&OWN_WRITES, format!("{name} read {answer} after its own `{own}`"));
+                            findings.violated(&OWN_WRITES, text!("{name} read {answer} after its own `{own}`"));
                         }
                     }
                     _ => {}

@@ -9,6 +9,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{finished_exchange, has_drifted};
 use std::sync::Arc;
@@ -60,8 +61,8 @@ impl Brokers {
         for partition in (0..self.shown).filter(|_| has_changed) {
             for node in config.replicas(partition).map(NodeId) {
                 let name = match config.partitions {
-                    1 => node.to_string(),
-                    _ => format!("partition {partition} on {node}"),
+                    1 => node.to_string().into(),
+                    _ => text!("partition {partition} on {node}"),
                 };
                 step.show(TITLE, &name, self.cells(world, node, partition));
             }
@@ -86,22 +87,22 @@ impl Brokers {
         let (before, led) = self.replicas.insert((node, partition), (end, leads)).unwrap_or_default();
         if leads && !led {
             let sentence =
-                format!("{node} hears from the controller, and leads partition {partition} from offset {end} on.");
+                text!("{node} hears from the controller, and leads partition {partition} from offset {end} on.");
             if state.is_some_and(|state| state.epoch > 1) { step.key(sentence) } else { step.routine(sentence) }
         } else if led && !leads && world.is_up(node) {
-            step.key(format!("{node} hears from the controller that it no longer leads partition {partition}."));
+            step.key(text!("{node} hears from the controller that it no longer leads partition {partition}."));
         }
         if end >= before {
             return;
         }
         step.key(match finished_exchange(world).map(|(_, exchange)| &exchange.input) {
-            Some(Input::Message { from, message: Msg::Fetched { .. } }) => format!(
+            Some(Input::Message { from, message: Msg::Fetched { .. } }) => text!(
                 "{node} truncates partition {partition} from offset {before} back to {end}, to match the log of its leader {from}."
             ),
             Some(Input::Message { message: Msg::Metadata(_), .. }) => {
-                format!("{node} truncates partition {partition} from offset {before} back to its high watermark {end}.")
+                text!("{node} truncates partition {partition} from offset {before} back to its high watermark {end}.")
             }
-            _ => format!("In the crash, the log of {node} for partition {partition} falls from offset {before} back to {end}."),
+            _ => text!("In the crash, the log of {node} for partition {partition} falls from offset {before} back to {end}."),
         });
     }
 
@@ -109,8 +110,8 @@ impl Brokers {
         for broker in (self.metadata.live - next.live).iter().map(NodeId) {
             let timeout = config.session_timeout;
             step.key(match has_drifted(world, config.controller()) {
-                true => format!("The controller has had no heartbeat from {broker} for {timeout} by its own clock, and takes it for dead."),
-                false => format!("The controller has had no heartbeat from {broker} for {timeout}, and takes it for dead."),
+                true => text!("The controller has had no heartbeat from {broker} for {timeout} by its own clock, and takes it for dead."),
+                false => text!("The controller has had no heartbeat from {broker} for {timeout}, and takes it for dead."),
             });
         }
         for (partition, (old, new)) in (0..).zip(self.metadata.partitions.iter().zip(&next.partitions)) {
@@ -122,12 +123,12 @@ impl Brokers {
             match new.leader {
                 leader if leader == old.leader => {}
                 Some(leader) if was_complete(leader) => {
-                    step.key(format!("The controller elects {leader} as the leader of partition {partition}."));
+                    step.key(text!("The controller elects {leader} as the leader of partition {partition}."));
                 }
-                Some(leader) => step.key(format!(
+                Some(leader) => step.key(text!(
                     "The controller elects {leader} as the leader of partition {partition}, although it is not in sync. This is an unclean election."
                 )),
-                None => step.key(format!("Partition {partition} has no leader, because no in-sync replica is left.")),
+                None => step.key(text!("Partition {partition} has no leader, because no in-sync replica is left.")),
             }
         }
     }
@@ -143,21 +144,21 @@ impl Brokers {
         for broker in ((old.isr - new.isr) & next.live).iter().map(NodeId) {
             let has_restarted = self.metadata.registered.get(broker.index()) != next.registered.get(broker.index());
             step.key(match has_restarted {
-                true => format!("{broker} may have lost records in its restart, so it is no longer in sync for partition {partition}."),
-                false => format!("{broker} has not kept up with the leader, so it is no longer in sync for partition {partition}."),
+                true => text!("{broker} may have lost records in its restart, so it is no longer in sync for partition {partition}."),
+                false => text!("{broker} has not kept up with the leader, so it is no longer in sync for partition {partition}."),
             });
         }
         for broker in (new.isr - old.isr).iter().map(NodeId).filter(|broker| Some(*broker) != new.leader) {
-            step.key(format!("{broker} has caught up, and is in sync again for partition {partition}."));
+            step.key(text!("{broker} has caught up, and is in sync again for partition {partition}."));
         }
         let Some(leader) = new.leader.filter(|_| new.isr.len() < old.isr.len()) else { return };
         let least = config.min_isr();
         if new.isr.len() < least {
-            step.key(format!(
+            step.key(text!(
                 "Partition {partition} has fewer than {least} in-sync replicas, so it commits no more records."
             ));
         } else if new.isr.len() == 1 {
-            step.key(format!(
+            step.key(text!(
                 "Only {leader} is in sync for partition {partition}, so a record needs no second copy to be committed."
             ));
         }
@@ -179,8 +180,8 @@ impl Brokers {
             None if decided.isr.contains(node.0) => Cell::new("in sync", Ink::Plain),
             None => Cell::new("out of sync", Ink::Pending),
         };
-        let mut cells = vec![role, Cell::new(format!("offset {end}"), Ink::Plain)];
-        cells.extend(leading.map(|replica| Cell::new(format!("high watermark {}", replica.watermark), Ink::Plain)));
+        let mut cells = vec![role, Cell::new(text!("offset {end}"), Ink::Plain)];
+        cells.extend(leading.map(|replica| Cell::new(text!("high watermark {}", replica.watermark), Ink::Plain)));
         cells
     }
 }

@@ -6,9 +6,10 @@ use crate::log::protocol::set::Set;
 use crate::log::protocol::{Msg, Offset, Partition, Timer};
 use crate::log::{Config, EXPIRED};
 use faultlab_core::actor::{Actor, Input};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{finished_exchange, has_drifted};
 
@@ -34,8 +35,8 @@ impl Group {
         {
             let timeout = config.group_session_timeout;
             step.key(match has_drifted(world, config.coordinator()) {
-                true => format!("The coordinator has not heard from {consumer} for {timeout} by its own clock, and removes it from the group."),
-                false => format!("The coordinator has not heard from {consumer} for {timeout}, and removes it from the group."),
+                true => text!("The coordinator has not heard from {consumer} for {timeout} by its own clock, and removes it from the group."),
+                false => text!("The coordinator has not heard from {consumer} for {timeout}, and removes it from the group."),
             });
         }
         self.follow_broker(world, step);
@@ -83,7 +84,7 @@ impl Group {
         }
         let is_latest = world.running().filter_map(|(_, broker)| state(broker)).all(|other| other.epoch <= own.epoch);
         if is_latest && self.beyond.insert((partition, from)) {
-            step.harm(format!(
+            step.harm(text!(
                 "{consumer} has read partition {partition} up to offset {from}, but the leader's log now ends at {end}. It will skip the new records in between."
             ));
         }
@@ -95,11 +96,11 @@ impl Group {
         let sentence = match (was_stable, consumer.role() == "consumer") {
             _ if !world.is_up(node) => return,
             (_, false) if !revoked.is_empty() => {
-                format!("For a rebalance, {node} stops reading these partitions: {}.", listed(revoked))
+                text!("For a rebalance, {node} stops reading these partitions: {}.", listed(revoked))
             }
-            (true, false) => format!("{node} takes part in a rebalance, and gives up no partition yet."),
-            (false, true) if consumer.owned.is_empty() => format!("The coordinator assigns no partition to {node}."),
-            (false, true) => format!("The coordinator assigns these partitions to {node}: {}.", listed(consumer.owned)),
+            (true, false) => text!("{node} takes part in a rebalance, and gives up no partition yet."),
+            (false, true) if consumer.owned.is_empty() => text!("The coordinator assigns no partition to {node}."),
+            (false, true) => text!("The coordinator assigns these partitions to {node}: {}.", listed(consumer.owned)),
             _ => return,
         };
         // Every group forms with a few rebalances.
@@ -111,7 +112,7 @@ impl Group {
         for (partition, offset) in consumer.offsets(consumer.owned) {
             let processed = self.processed.entry(partition).or_default();
             if offset < *processed && !owned.contains(partition) {
-                step.key(format!(
+                step.key(text!(
                     "{node} resumes partition {partition} at the committed offset {offset}. It was read up to offset {processed}, so {node} fetches that part again."
                 ));
             }
@@ -124,11 +125,11 @@ impl Group {
             let Some(consumer) = world.actor::<Consumer>(node) else { continue };
             let offsets = consumer.offsets(consumer.owned);
             let cell = |&(partition, offset): &(Partition, Offset)| {
-                Cell::new(format!("partition {partition} at {offset}"), Ink::Series(partition as usize))
+                Cell::new(text!("partition {partition} at {offset}"), Ink::Series(partition as usize))
             };
             let mut cells: Vec<_> = offsets.iter().take(MOST_PARTITIONS).map(cell).collect();
             if offsets.len() > MOST_PARTITIONS {
-                cells.push(Cell::new(format!("+{}", offsets.len() - MOST_PARTITIONS), Ink::Quiet));
+                cells.push(Cell::new(text!("+{}", offsets.len() - MOST_PARTITIONS), Ink::Quiet));
             }
             if !world.is_up(node) {
                 cells.push(Cell::new("down", Ink::Quiet));
@@ -137,16 +138,16 @@ impl Group {
             } else if cells.is_empty() {
                 cells.push(Cell::new("idle", Ink::Quiet));
             }
-            step.show(TITLE, &node.to_string(), cells);
+            step.show(TITLE, node.to_string(), cells);
         }
         let all: Set = (0..config.partitions).collect();
         let unread = self.members.values().fold(all, |unread, (owned, _)| unread - *owned);
-        let cell = |partition| Cell::new(format!("partition {partition}"), Ink::Pending);
+        let cell = |partition: u32| Cell::new(text!("partition {partition}"), Ink::Pending);
         step.show(TITLE, "nobody reads", unread.iter().map(cell).collect());
     }
 }
 
 /// Partitions as in `0, 2, 5`.
-fn listed(partitions: Set) -> String {
-    partitions.iter().map(|partition| partition.to_string()).collect::<Vec<_>>().join(", ")
+fn listed(partitions: Set) -> Text {
+    partitions.iter().map(|partition| partition.to_string()).collect::<Vec<_>>().join(", ").into()
 }

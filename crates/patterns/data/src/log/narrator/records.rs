@@ -10,6 +10,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -103,7 +104,7 @@ impl Records {
             self.missing.remove(&record);
         }
         if self.duplicated.len() > duplicated {
-            step.harm(format!(
+            step.harm(text!(
                 "Partition {partition} now has a batch more than once: the leader has appended a copy as a new batch."
             ));
         }
@@ -114,10 +115,8 @@ impl Records {
         match self.missing.len() - missing {
             _ if config.acks == Acks::None => {}
             0 => {}
-            1 => {
-                step.harm(format!("An acknowledged record is lost: {node} now leads partition {partition} without it."))
-            }
-            lost => step.harm(format!(
+            1 => step.harm(text!("An acknowledged record is lost: {node} now leads partition {partition} without it.")),
+            lost => step.harm(text!(
                 "{lost} acknowledged records are lost: {node} now leads partition {partition} without them."
             )),
         }
@@ -132,7 +131,7 @@ impl Records {
             let gone = records(&log[kept.unwrap_or(0)..]);
             self.on_no_disk.extend(gone.filter(|record| self.reported.contains(record) && self.copies[record] == 1));
             if self.on_no_disk.len() > before {
-                step.harm(format!("Some acknowledged records of partition {partition} are on no broker any more."));
+                step.harm(text!("Some acknowledged records of partition {partition} are on no broker any more."));
             }
         }
     }
@@ -142,13 +141,13 @@ impl Records {
         match answer {
             Some(Answer::Written { offset }) => {
                 let partition = config.partition_of(op.keys().start);
-                step.routine(format!(
+                step.routine(text!(
                     "{producer} is told that its write is stored at offset {offset} of partition {partition}."
                 ));
             }
             Some(Answer::Sent | Answer::Committed) => {}
             Some(Answer::Unknown) => {
-                let sentence = format!("{producer} gives up on a write, and does not know whether it takes effect.");
+                let sentence = text!("{producer} gives up on a write, and does not know whether it takes effect.");
                 return self.once.key(world, step, sentence);
             }
             _ => return,
@@ -162,7 +161,7 @@ impl Records {
         }
         // Without acknowledgements, an operation ends while its records are still under way.
         if self.missing.len() > missing && answer != Some(Answer::Sent) {
-            step.harm(format!(
+            step.harm(text!(
                 "{producer} is told that its write has succeeded, but the latest leader lacks one of its records."
             ));
         }
@@ -171,11 +170,11 @@ impl Records {
     fn tell_batches(&mut self, config: &Config, world: &World<Msg>, step: &mut Step) {
         let Some((node, exchange)) = finished_exchange(world) else { return };
         if exchange.has_counted(DEDUPLICATED) {
-            self.once.key(world, step, format!("{node} recognises a repeated batch, and does not append it again."));
+            self.once.key(world, step, text!("{node} recognises a repeated batch, and does not append it again."));
         }
         for (broker, message) in exchange.sent().filter(|_| config.acks == Acks::None) {
             if matches!(message, Msg::Produce { .. }) && !world.is_up(broker) {
-                let sentence = format!(
+                let sentence = text!(
                     "{node} sends records to {broker}, which is down. It asks for no acknowledgement, so it does not notice."
                 );
                 self.once.key(world, step, sentence);
@@ -187,13 +186,13 @@ impl Records {
         let reported = self.reported.len();
         let missing = self.missing.len() + self.on_no_disk.len();
         let (total, damage) = match config.acks {
-            Acks::None => (format!("{reported} sent"), Cell::new(format!("{missing} not in the log"), Ink::Pending)),
-            _ => (format!("{reported} acknowledged"), Cell::new(format!("{missing} lost"), Ink::Wrong)),
+            Acks::None => (text!("{reported} sent"), Cell::new(text!("{missing} not in the log"), Ink::Pending)),
+            _ => (text!("{reported} acknowledged"), Cell::new(text!("{missing} lost"), Ink::Wrong)),
         };
         let mut cells = vec![Cell::new(total, Ink::Plain)];
         cells.extend((missing > 0).then_some(damage));
         if !self.duplicated.is_empty() {
-            cells.push(Cell::new(format!("{} written more than once", self.duplicated.len()), Ink::Wrong));
+            cells.push(Cell::new(text!("{} written more than once", self.duplicated.len()), Ink::Wrong));
         }
         step.show(TITLE, "records", cells);
     }

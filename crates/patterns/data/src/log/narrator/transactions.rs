@@ -8,6 +8,7 @@ use crate::narration::Once;
 use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{finished_exchange, has_drifted};
 
@@ -37,7 +38,7 @@ impl Transactions {
         for (producer, message) in exchange.sent() {
             if let Msg::Fenced { .. } = message {
                 let sentence =
-                    format!("The coordinator fences {producer}, because a newer session has its transactional id.");
+                    text!("The coordinator fences {producer}, because a newer session has its transactional id.");
                 self.once.key(world, step, sentence);
             }
         }
@@ -54,28 +55,28 @@ impl Transactions {
     ) {
         let producer = old.owner;
         if new.owner != producer {
-            step.key(format!("{} takes over the transactional id of {producer}.", new.owner));
+            step.key(text!("{} takes over the transactional id of {producer}.", new.owner));
         }
         if (old.phase, new.phase) != (Phase::Open, Phase::Decided) {
             return;
         }
         match input {
             Input::Timer(Timer::Transaction(_)) if is_clock_wrong => {
-                step.key(format!("By its own clock, the coordinator finds that the transaction of {producer} has been open for too long. It aborts it."));
+                step.key(text!("By its own clock, the coordinator finds that the transaction of {producer} has been open for too long. It aborts it."));
             }
             Input::Timer(Timer::Transaction(_)) => {
-                step.key(format!(
+                step.key(text!(
                     "The transaction of {producer} has been open for too long, so the coordinator aborts it."
                 ));
             }
             Input::Message { message: Msg::Transact { step: protocol::Step::End { epoch, .. }, .. }, .. } => {
                 match (*epoch == old.epoch, new.commit) {
-                    (true, true) => step.routine(format!("The coordinator commits the transaction of {producer}.")),
-                    (true, false) => step.routine(format!("The coordinator aborts a transaction, as {producer} asks.")),
+                    (true, true) => step.routine(text!("The coordinator commits the transaction of {producer}.")),
+                    (true, false) => step.routine(text!("The coordinator aborts a transaction, as {producer} asks.")),
                     (false, _) => self.tell_late_end(records, new, step),
                 }
             }
-            _ => step.key(format!("The coordinator aborts the transaction that {producer} has left open.")),
+            _ => step.key(text!("The coordinator aborts the transaction that {producer} has left open.")),
         }
     }
 
@@ -84,20 +85,20 @@ impl Transactions {
         let producer = transaction.owner;
         let sentence = match (records.oldest_of(producer), transaction.commit) {
             (Some((Op::Send { .. }, false)), true) => {
-                format!("A late request for an earlier transaction commits one that {producer} has not fully written.")
+                text!("A late request for an earlier transaction commits one that {producer} has not fully written.")
             }
             (Some((Op::Abort { .. }, _)), true) => {
-                format!("A late request for an earlier transaction commits one that {producer} wants to abort.")
+                text!("A late request for an earlier transaction commits one that {producer} wants to abort.")
             }
             (Some((Op::Send { .. }, _)), false) => {
-                format!("A late request for an earlier transaction aborts one that {producer} wants to commit.")
+                text!("A late request for an earlier transaction aborts one that {producer} wants to commit.")
             }
             _ => {
-                return step.key(format!("A late request for an earlier transaction ends the open one of {producer}."));
+                return step.key(text!("A late request for an earlier transaction ends the open one of {producer}."));
             }
         };
         step.harm(sentence);
         self.spoiled += 1;
-        step.show(TITLE, "transactions", vec![Cell::new(format!("{} ended wrongly", self.spoiled), Ink::Wrong)]);
+        step.show(TITLE, "transactions", vec![Cell::new(text!("{} ended wrongly", self.spoiled), Ink::Wrong)]);
     }
 }

@@ -6,14 +6,15 @@ use crate::log::protocol::Partition;
 use crate::log::protocol::metadata::{Incarnation, Metadata};
 use crate::log::protocol::set::Set;
 use faultlab_check::Findings;
+use faultlab_core::text;
 
 pub(super) fn check(config: &Config, before: &Metadata, after: &Metadata, findings: &mut Findings) {
     if let Some(broker) = before.registered.iter().zip(&after.registered).position(|(old, new)| new < old) {
-        findings.violated(&ELECTED, format!("b{} is registered with an earlier start than before", broker + 1));
+        findings.violated(&ELECTED, text!("b{} is registered with an earlier start than before", broker + 1));
     }
     for (partition, (old, new)) in (0..).zip(before.partitions.iter().zip(&after.partitions)) {
         if let Some(flaw) = flaw(config, partition, before, after) {
-            findings.violated(&ELECTED, format!("t-{partition} had {old} and now has {new}: {flaw}"));
+            findings.violated(&ELECTED, text!("t-{partition} had {old} and now has {new}: {flaw}"));
         }
     }
 }

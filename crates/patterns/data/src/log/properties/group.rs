@@ -14,8 +14,9 @@ use crate::log::protocol::set::Set;
 use crate::log::protocol::{Delivery, Msg, Offset, Partition, words};
 use crate::log::{Config, Isolation, Rebalance};
 use faultlab_check::{Findings, Remark};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::sync::Arc;
 
 #[derive(Clone, Hash)]
@@ -86,7 +87,7 @@ impl Group {
                     }
                 }
                 if let Some(flaw) = flaw(self.config.partitions, &generation.members) {
-                    findings.violated(&BALANCED, format!("{generation} {flaw}"));
+                    findings.violated(&BALANCED, text!("{generation} {flaw}"));
                 }
                 self.generation = generation.clone();
             }
@@ -100,14 +101,14 @@ impl Group {
         if !owners.any(|owner| self.readers[self.place(owner.node)].reached[partition as usize] >= offset) {
             findings.violated(
                 &EXCLUSIVE,
-                format!("offset {offset} of t-{partition} is committed, but its owner has not read so far"),
+                text!("offset {offset} of t-{partition} is committed, but its owner has not read so far"),
             );
         }
         let before = std::mem::replace(&mut self.partitions[partition as usize].committed, offset);
         if offset < before {
             findings.violated(
                 &HANDOVER,
-                format!("the committed offset of t-{partition} goes back from {before} to {offset}"),
+                text!("the committed offset of t-{partition} goes back from {before} to {offset}"),
             );
         }
     }
@@ -135,17 +136,16 @@ impl Group {
             return;
         };
         let about =
-            |what| format!("{} processes offsets {from}..{next} of t-{partition}, {what}", world.info(node).name);
+            |what: Text| text!("{} processes offsets {from}..{next} of t-{partition}, {what}", world.info(node).name);
         let index = *partition as usize;
         reader.reached[index] = reader.reached[index].max(*next);
         let Progress { processed, by, .. } = self.partitions[index];
         if !consumer.owned.contains(*partition) {
-            findings.violated(&EXCLUSIVE, about("which it does not own"));
+            findings.violated(&EXCLUSIVE, about(text!("which it does not own")));
         } else if let Some(what) = self.misread(delivery, &ledgers[index], transactions) {
-            findings.violated(&READ, about(what));
+            findings.violated(&READ, about(what.into()));
         } else if *from < processed && self.lasts(world, tenure) && self.lasts(world, by) {
-            findings
-                .violated(&HANDOVER, about(&format!("although {} has got to {processed}", world.info(by.node).name)));
+            findings.violated(&HANDOVER, about(text!("although {} has got to {processed}", world.info(by.node).name)));
         }
         self.repeated += processed.min(*next).saturating_sub(*from);
         self.skipped += from.saturating_sub(processed);
@@ -171,7 +171,7 @@ impl Group {
             };
             if *was_truncated && *processed < next {
                 let partition = ledger.partition;
-                let text = format!(
+                let text = text!(
                     "the group skips offsets {processed}..{next} of t-{partition}: it had read further before the log was truncated"
                 );
                 findings.violated(&READ, text);
@@ -192,12 +192,12 @@ impl Group {
         for other in self.readers.iter().filter(|other| other.tenure.node != tenure.node) {
             if !(other.owned & owned).is_empty() && self.lasts(world, other.tenure) {
                 let (both, other) = (words::partitions(other.owned & owned), &world.info(other.tenure.node).name);
-                findings.violated(&EXCLUSIVE, format!("{name} and {other} both own {both}"));
+                findings.violated(&EXCLUSIVE, text!("{name} and {other} both own {both}"));
             }
         }
         if self.config.rebalance == Rebalance::Cooperative && before.tenure.generation == tenure.generation {
             let stopped = words::partitions(before.owned - owned);
-            findings.violated(&BALANCED, format!("{name} stops reading {stopped}, which are still assigned to it"));
+            findings.violated(&BALANCED, text!("{name} stops reading {stopped}, which are still assigned to it"));
         }
     }
 

@@ -8,6 +8,7 @@ use crate::log::protocol::{Epoch, Msg, Offset, Partition};
 use faultlab_check::Findings;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::sync::Arc;
 
 /// All counts are in entries.
@@ -96,7 +97,7 @@ impl Ledger {
             let (name, partition, entry) = (&world.info(leader).name, self.partition, &self.entries[common]);
             findings.violated(
                 &AGREE,
-                format!("{name} leads t-{partition} in epoch {epoch} without {entry}, which was committed"),
+                text!("{name} leads t-{partition} in epoch {epoch} without {entry}, which was committed"),
             );
         }
         self.epoch = epoch;
@@ -127,15 +128,14 @@ impl Ledger {
     pub(super) fn check_leader(&self, world: &World<Msg>, leader: NodeId, findings: &mut Findings) {
         if world.incarnation(leader) != self.incarnation {
             let (name, Self { partition, epoch, .. }) = (&world.info(leader).name, self);
-            findings.violated(&ELECTED, format!("{name} leads t-{partition} in epoch {epoch} again after a restart"));
+            findings.violated(&ELECTED, text!("{name} leads t-{partition} in epoch {epoch} again after a restart"));
         }
     }
 
     pub(super) fn append(&mut self, entry: &Entry, findings: &mut Findings) {
         let next = end(&self.entries);
         if entry.offset != next {
-            findings
-                .violated(&OFFSETS, format!("t-{} ends at offset {next} and continues with {entry}", self.partition));
+            findings.violated(&OFFSETS, text!("t-{} ends at offset {next} and continues with {entry}", self.partition));
         }
         self.entries.push(entry.clone());
     }
@@ -147,7 +147,7 @@ impl Ledger {
         if watermark > end(log) {
             findings.violated(
                 &AGREE,
-                format!("the high watermark of {name} in t-{partition} is {watermark}, beyond its log"),
+                text!("the high watermark of {name} in t-{partition} is {watermark}, beyond its log"),
             );
         }
         // A broker that syncs reveals nothing that is not durable, so such entries are not committed yet.
@@ -160,7 +160,7 @@ impl Ledger {
                 let other = self.entries.get(place).map_or("nothing".into(), Entry::to_string);
                 return findings.violated(
                     &AGREE,
-                    format!("{name} has committed {entry} in t-{partition}, where the latest leader has {other}"),
+                    text!("{name} has committed {entry} in t-{partition}, where the latest leader has {other}"),
                 );
             }
             place += 1;
@@ -184,10 +184,8 @@ impl Ledger {
             (self.received.iter().filter(|received| **received >= count).count(), self.config.min_isr());
         if copies < least as usize {
             let (entry, partition) = (&self.entries[count - 1], self.partition);
-            findings.violated(
-                &COMPLETE,
-                format!("{entry} of t-{partition} is committed with {copies} of {least} replicas"),
-            );
+            findings
+                .violated(&COMPLETE, text!("{entry} of t-{partition} is committed with {copies} of {least} replicas"));
         }
     }
 
@@ -201,7 +199,7 @@ impl Ledger {
                 let name = &world.info(broker).name;
                 findings.violated(
                     &COMPLETE,
-                    format!("{name} may lead t-{partition} and has never received {entry}, which is committed"),
+                    text!("{name} may lead t-{partition} and has never received {entry}, which is committed"),
                 );
             }
         }

@@ -9,6 +9,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::Action;
+use faultlab_core::text;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -76,7 +77,7 @@ impl Limits {
             if count > self.config.max_in_flight as usize || size > self.config.batch_size as usize {
                 let name = &world.info(node).name;
                 findings
-                    .violated(&LIMITED, format!("{name} has {count} batches in flight, the last with {size} records"));
+                    .violated(&LIMITED, text!("{name} has {count} batches in flight, the last with {size} records"));
             }
         }
     }
@@ -116,10 +117,10 @@ impl Monitor<Msg> for Limits {
                     if let Some(flaw) = self.flaw(&asked, answer, took, alone).filter(|_| !was_paused(world, client)) {
                         // A transaction that fails early was aborted by the coordinator.
                         if self.config.transactions && flaw == EARLY && answer == Answer::Failed {
-                            let text = format!("{id} is aborted after {took}, {flaw}, and it has not asked for that");
+                            let text = text!("{id} is aborted after {took}, {flaw}, and it has not asked for that");
                             findings.violated(&ASKED, text);
                         } else {
-                            findings.violated(&LIMITED, format!("{id} ends as {answer:?} after {took}, {flaw}"));
+                            findings.violated(&LIMITED, text!("{id} ends as {answer:?} after {took}, {flaw}"));
                         }
                     }
                 }
@@ -133,7 +134,7 @@ impl Monitor<Msg> for Limits {
             if world.steady_clock(client).since(*at) > self.config.delivery_timeout + SLACK
                 && !was_paused(world, client)
             {
-                findings.violated(&LIMITED, format!("{id} is still open after its delivery timeout"));
+                findings.violated(&LIMITED, text!("{id} is still open after its delivery timeout"));
             }
         }
     }

@@ -27,6 +27,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use ledger::Ledger;
 pub(super) use liveness::unfinished;
 use std::sync::Arc;
@@ -113,7 +114,7 @@ impl Audit {
                 self.transactions.append(partition, entry, &self.records, &self.ledgers, findings);
             }
         }
-        let tell = |lost| format!("{} now leads t-{partition} and lacks {lost}", world.info(leader).name);
+        let tell = |lost| text!("{} now leads t-{partition} and lacks {lost}", world.info(leader).name);
         self.records.check_dropped(&dropped, tell, findings);
     }
 
@@ -178,7 +179,7 @@ impl Monitor<Msg> for Audit {
             let dropped = ledger.close(world);
             if !dropped.is_empty() {
                 self.records.roll_back(ledger, &dropped);
-                let tell = |lost| format!("every replica of t-{} has lost {lost}", ledger.partition);
+                let tell = |lost| text!("every replica of t-{} has lost {lost}", ledger.partition);
                 self.records.check_dropped(&dropped, tell, findings);
             }
         }

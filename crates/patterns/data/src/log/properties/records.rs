@@ -7,8 +7,9 @@ use crate::log::protocol::{Offset, Partition};
 use crate::log::{Acks, Answer, Config, Op};
 use faultlab_check::{Findings, Remark};
 use faultlab_core::actor::OpId;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::engine::{NodeId, Text};
+use faultlab_core::text;
 use std::sync::Arc;
 
 #[derive(Clone, Hash)]
@@ -83,12 +84,12 @@ impl Records {
     pub(super) fn append(&mut self, partition: Partition, entry: &Entry, findings: &mut Findings) {
         for (offset, &record) in (entry.offset..).zip(entry.batch.records()) {
             let operation = self.operation(record.op);
-            let seen = |what: &str| format!("{record} is at offset {offset} of t-{partition}, {what}");
+            let seen = |what: Text| text!("{record} is at offset {offset} of t-{partition}, {what}");
             if record.key % self.config.partitions != partition {
-                findings.violated(&OFFSETS, seen("but its key belongs to another partition"));
+                findings.violated(&OFFSETS, seen(text!("but its key belongs to another partition")));
             }
             if operation.answer == Some(Answer::Failed) && !self.config.transactions {
-                findings.violated(&TRUE, seen("although its operation has failed"));
+                findings.violated(&TRUE, seen(text!("although its operation has failed")));
             }
             let latest = self.latest.entry((partition, operation.producer)).or_insert(record);
             let place = &mut self.places[operation.place(record.key)];
@@ -98,9 +99,9 @@ impl Records {
                 place.overtaken = record < *latest;
             }
             match self.config.is_idempotent() {
-                true if place.copies > 1 => findings.violated(&ONCE, seen(&format!("and also at {}", place.offset))),
+                true if place.copies > 1 => findings.violated(&ONCE, seen(text!("and also at {}", place.offset))),
                 true if place.overtaken => {
-                    findings.violated(&ORDERED, seen(&format!("after {latest}, which was sent later")))
+                    findings.violated(&ORDERED, seen(text!("after {latest}, which was sent later")))
                 }
                 _ => *latest = record.max(*latest),
             }
@@ -125,15 +126,15 @@ impl Records {
     }
 
     /// `tell` makes a sentence of the lost records.
-    pub(super) fn check_dropped(&self, dropped: &[Entry], tell: impl Fn(String) -> String, findings: &mut Findings) {
+    pub(super) fn check_dropped(&self, dropped: &[Entry], tell: impl Fn(Text) -> Text, findings: &mut Findings) {
         let mut lost = records(dropped).filter(|record| {
             let operation = self.operation(record.op);
             operation.is_acknowledged() && self.places[operation.place(record.key)].copies == 0
         });
         let Some(first) = lost.next() else { return };
         let lost = match lost.count() {
-            0 => format!("{first}, which was acknowledged"),
-            more => format!("{} acknowledged records, from {first} on", more + 1),
+            0 => text!("{first}, which was acknowledged"),
+            more => text!("{} acknowledged records, from {first} on", more + 1),
         };
         findings.violated(&KEPT, tell(lost));
     }
@@ -160,7 +161,7 @@ impl Records {
                 }
                 _ => continue,
             };
-            findings.violated(claim, format!("{record} for t-{partition} {what}"));
+            findings.violated(claim, text!("{record} for t-{partition} {what}"));
         }
     }
 

@@ -10,7 +10,9 @@ use crate::log::protocol::{Epoch, Partition};
 use crate::log::{Answer, Op};
 use faultlab_check::Findings;
 use faultlab_core::actor::OpId;
+use faultlab_core::engine::Text;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::text;
 
 /// Producer id and epoch.
 type Name = (u32, Epoch);
@@ -54,23 +56,23 @@ impl Transactions {
     ) {
         let name @ (id, epoch) = (entry.batch.id.producer, entry.batch.id.epoch);
         let seen = self.seen.entry(name).or_default();
-        let about = |what: String| format!("transaction {epoch} of id {id} {what}");
+        let about = |what: Text| text!("transaction {epoch} of id {id} {what}");
         for record in entry.batch.records() {
             self.names.insert(record.op, name);
             if seen.marked.contains(partition) {
-                findings.violated(&FENCING, about(format!("has ended in t-{partition}, and then gets {record}")));
+                findings.violated(&FENCING, about(text!("has ended in t-{partition}, and then gets {record}")));
             }
             if let Some(other) = seen.op.replace(record.op).filter(|other| *other != record.op) {
-                findings.violated(&ATOMIC, about(format!("has records of {other} and of {}", record.op)));
+                findings.violated(&ATOMIC, about(text!("has records of {other} and of {}", record.op)));
             }
         }
         let Body::Marker { commit } = entry.batch.body else { return };
         seen.marked = seen.marked | Set::of(partition);
         if seen.commit != Some(commit) {
-            findings.violated(&ATOMIC, about(format!("has a marker in t-{partition} that differs from its decision")));
+            findings.violated(&ATOMIC, about(text!("has a marker in t-{partition} that differs from its decision")));
         }
         if commit && let Some(objection) = objection(seen.op, records, ledgers) {
-            findings.violated(&ATOMIC, about(format!("is committed {objection}")));
+            findings.violated(&ATOMIC, about(text!("is committed {objection}")));
         }
     }
 
@@ -85,7 +87,7 @@ impl Transactions {
         let Change::Transaction(id, state) = change else { return };
         self.replaced.extend(self.sessions.insert(*id, state.session).filter(|before| *before != state.session));
         if self.replaced.contains(&state.session) {
-            findings.violated(&FENCING, format!("the session of {} has lost id {id}, and gets it back", state.session));
+            findings.violated(&FENCING, text!("the session of {} has lost id {id}, and gets it back", state.session));
         }
         let seen = self.seen.entry((*id, state.epoch)).or_default();
         if state.phase != Phase::Decided || seen.commit.is_some() {
@@ -93,7 +95,7 @@ impl Transactions {
         }
         seen.commit = Some(state.commit);
         if let Some(op) = seen.op.filter(|op| state.commit && records.operation(*op).producer != state.owner) {
-            findings.violated(&FENCING, format!("{op} is committed after another producer has taken id {id} over"));
+            findings.violated(&FENCING, text!("{op} is committed after another producer has taken id {id} over"));
         }
     }
 
@@ -111,18 +113,18 @@ impl Transactions {
             (Some(Answer::Written { .. }), _) => "is reported as written without a commit",
             _ => return,
         };
-        findings.violated(&TRUE, format!("{id} {wrong}"));
+        findings.violated(&TRUE, text!("{id} {wrong}"));
     }
 }
 
 /// Why the transaction of this operation must not be committed.
-fn objection(id: Option<OpId>, records: &Records, ledgers: &[Ledger]) -> Option<String> {
+fn objection(id: Option<OpId>, records: &Records, ledgers: &[Ledger]) -> Option<Text> {
     let Some(id) = id else { return Some("without any record".into()) };
     let operation = records.operation(id);
     if matches!(operation.op, Op::Abort { .. }) || operation.answer == Some(Answer::Failed) {
-        return Some(format!("with the records of {id}, which was aborted"));
+        return Some(text!("with the records of {id}, which was aborted"));
     }
     let (missing, ..) =
         records.of(id).find(|(_, partition, place)| !place.is_committed(&ledgers[*partition as usize]))?;
-    Some(format!("without {missing}"))
+    Some(text!("without {missing}"))
 }

@@ -11,6 +11,7 @@ use crate::log::protocol::{Msg, Timer};
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::sync::Arc;
 
 const BOUNDED: Property = Property::always(
@@ -83,7 +84,7 @@ impl Monitor<Msg> for Waits {
             let events = if missing.is_some() && missing == before { events + 1 } else { 1 };
             self.missing[node.index()] = (missing, events);
             if let Some(timer) = missing.filter(|_| events == EVENTS) {
-                findings.violated(&BOUNDED, format!("{} waits without the timer {timer:?}", world.info(node).name));
+                findings.violated(&BOUNDED, text!("{} waits without the timer {timer:?}", world.info(node).name));
             }
         }
     }

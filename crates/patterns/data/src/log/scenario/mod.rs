@@ -19,7 +19,7 @@ use super::protocol::{Msg, words};
 use super::{Bug, COUNTERS, Config, Load, Op, properties, studies};
 use faultlab_check::Monitor;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::engine::{NodeId, Share, Text};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::study::Model;
@@ -152,7 +152,7 @@ impl Pattern for Log {
         Tolerance { patience, drift: Share::from_ppm(50_000), any_write_lost: false }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         let tasks = properties::unfinished(world).into_iter().filter(|task| core.contains(&task.node));
         tasks.map(|task| (task.node, task.name)).collect()
     }

@@ -16,6 +16,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -70,7 +71,7 @@ impl Copies {
         let Some(had_unsynced) = self.running.remove(&server) else { return };
         self.count_at = Some(after_arrivals(world));
         if had_unsynced {
-            step.key(format!("{server} crashes before it has synced its latest writes to its disk."));
+            step.key(text!("{server} crashes before it has synced its latest writes to its disk."));
         }
     }
 
@@ -128,7 +129,7 @@ impl Copies {
             && !self.clients.newer_than(key, kept.answer().values()).is_empty()
             && kept.versions.iter().any(|version| own.is_some_and(|own| *own < version.timestamp))
         {
-            step.key(format!(
+            step.key(text!(
                 "{client} has written {key} last, but an earlier write has a later timestamp. So the replicas keep the earlier write."
             ));
         }
@@ -149,7 +150,7 @@ impl Copies {
         }
         if self.shown.len() == MOST_KEYS {
             self.shown.retain(|shown| *shown != old);
-            step.show(KEYS, &old.to_string(), Vec::new());
+            step.show(KEYS, old.to_string(), Vec::new());
         }
         self.shown.push(key);
     }
@@ -188,7 +189,7 @@ impl Copies {
             if self.visible.remove(&(key, value)) {
                 self.hidden += 1;
                 self.mark_harmed(key, "a value was hidden", step);
-                step.harm(format!(
+                step.harm(text!(
                     "Concurrent writes of {key} meet at {replica}. Reads return only the newest, so the acknowledged value {value} disappears."
                 ));
             }
@@ -201,15 +202,15 @@ impl Copies {
             0 if self.running.is_empty() => Cell::new("no replica is running", Ink::Quiet),
             0 => Cell::new("the running replicas agree", Ink::Done),
             1 => Cell::new("they differ on 1 key", Ink::Pending),
-            _ => Cell::new(format!("they differ on {count} keys"), Ink::Pending),
+            _ => Cell::new(text!("they differ on {count} keys"), Ink::Pending),
         };
         step.show(KEYS, "all keys", vec![summary]);
         for &key in &self.shown {
             let mut cells = cells::of_key(&self.config, world, key, &self.replicas(world, key));
             cells.extend(self.harmed.get(&key).into_iter().flatten().map(|damage| Cell::new(*damage, Ink::Wrong)));
-            step.show(KEYS, &key.to_string(), cells);
+            step.show(KEYS, key.to_string(), cells);
         }
-        let hidden = Cell::new(format!("{} hidden by concurrent ones", self.hidden), Ink::Wrong);
+        let hidden = Cell::new(text!("{} hidden by concurrent ones", self.hidden), Ink::Wrong);
         self.clients.show((self.hidden > 0).then_some(hidden), step);
     }
 }

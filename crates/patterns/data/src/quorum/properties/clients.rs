@@ -13,6 +13,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{LocalTime, NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// An operation that has not ended.
 pub(super) struct Open {
@@ -83,7 +84,7 @@ impl Observer {
         write.refused = *answer == Answer::Refused;
         let version = write.version;
         if write.refused && write.stored {
-            return Err((&PLACED, format!("reports {key}={version} as refused, but a server has stored it")));
+            return Err((&PLACED, text!("reports {key}={version} as refused, but a server has stored it")));
         }
         if !write.acknowledged {
             return Ok(());
@@ -114,7 +115,7 @@ impl Observer {
         match copies < quorum as usize && self.syncs() {
             true => Err((
                 &COMPLETE,
-                format!("{did} {key}={version}, which is on {copies} of the {quorum} disks that it needs"),
+                text!("{did} {key}={version}, which is on {copies} of the {quorum} disks that it needs"),
             )),
             false => Ok(()),
         }
@@ -126,13 +127,13 @@ impl Observer {
         let unseen = self.writes.iter().filter(|(_, write)| write.acknowledged && !write.seen);
         let values = unseen.filter_map(|(&(key, dot), write)| Some((key, dot, write.version.value?)));
         let gone: Vec<_> = values.filter(|(key, dot, _)| !is_readable(*key, *dot)).collect();
-        let text = format!("{} gone before a later writer saw them", count(gone.len() as u64, "acknowledged write"));
+        let text = text!("{} gone before a later writer saw them", count(gone.len() as u64, "acknowledged write"));
         if let Some((key, dot, value)) = gone.first().filter(|_| self.judges_unseen) {
-            findings.violated(&SEEN, format!("{text}, such as `put {key}={value}` of c{}", dot.client));
+            findings.violated(&SEEN, text!("{text}, such as `put {key}={value}` of c{}", dot.client));
         } else if !gone.is_empty() {
             let name = SEEN.name;
             let note =
-                format!("{name} would be violated. To judge it, add no-write-is-lost to `relies_on` in [workload].");
+                text!("{name} would be violated. To judge it, add no-write-is-lost to `relies_on` in [workload].");
             findings.remark(Remark::note(note));
         }
         findings.remark(Remark::new("Conflicts", text).with_counts([("overwritten", gone.len() as u64)]));

@@ -8,6 +8,7 @@ use crate::quorum::message::Msg;
 use crate::quorum::object::{Dot, Object, Version};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 impl Observer {
     pub(super) fn judge_record(&mut self, world: &World<Msg>, server: NodeId, record: &Record) -> Result<(), Broken> {
@@ -20,7 +21,7 @@ impl Observer {
                 if self.config.sloppy {
                     self.stood_in.entry((*key, server)).or_default().push(object.clone());
                 } else if self.config.hint_window.is_zero() {
-                    return Err((&PLACED, format!("keeps a hint for {key}, although hints are switched off")));
+                    return Err((&PLACED, text!("keeps a hint for {key}, although hints are switched off")));
                 }
                 self.judge_copy(*key, server, *home, object)
             }
@@ -34,17 +35,16 @@ impl Observer {
                 };
                 match old.versions.iter().all(expired) {
                     true => Ok(()),
-                    false => Err((&FORWARD, format!("removes {key}={old}, and keeps no tombstone"))),
+                    false => Err((&FORWARD, text!("removes {key}={old}, and keeps no tombstone"))),
                 }
             }
             Record::Delivered(home, key) => {
                 let hint = self.copies.remove(&(*key, server, *home)).unwrap_or_default();
                 match !self.syncs() || hint.versions.iter().all(|version| self.has(*home, *key, version)) {
                     true => Ok(()),
-                    false => Err((
-                        &DELIVERED,
-                        format!("drops the hint {key}={hint}, which {} lacks", world.info(*home).name),
-                    )),
+                    false => {
+                        Err((&DELIVERED, text!("drops the hint {key}={hint}, which {} lacks", world.info(*home).name)))
+                    }
                 }
             }
             Record::Expired(home, key) => {
@@ -52,7 +52,7 @@ impl Observer {
                 match !self.syncs() || hint.versions.iter().all(|version| self.may_have_expired(world, server, version))
                 {
                     true => Ok(()),
-                    false => Err((&DELIVERED, format!("drops the hint {key}={hint} before it has expired"))),
+                    false => Err((&DELIVERED, text!("drops the hint {key}={hint} before it has expired"))),
                 }
             }
             Record::Start | Record::Refusal(..) | Record::Sync | Record::Ring(_) => Ok(()),
@@ -80,16 +80,14 @@ impl Observer {
     fn judge_copy(&mut self, key: Key, server: NodeId, home: NodeId, new: &Object) -> Result<(), Broken> {
         let old = self.copies.insert((key, server, home), new.clone()).unwrap_or_default();
         if !ever_replicas(&self.config, key).any(|replica| replica == home) {
-            return Err((&PLACED, format!("stores {key} for n{}, which is none of its replicas", home.0 + 1)));
+            return Err((&PLACED, text!("stores {key} for n{}, which is none of its replicas", home.0 + 1)));
         }
         for version in &new.versions {
             let write = self.writes.get_mut(&(key, version.dot)).filter(|write| !write.refused);
-            write
-                .ok_or_else(|| (&PLACED, format!("stores {key}={version}, which was refused or never sent")))?
-                .stored = true;
+            write.ok_or_else(|| (&PLACED, text!("stores {key}={version}, which was refused or never sent")))?.stored =
+                true;
         }
-        self.flaw(key, &old, new)
-            .map_or(Ok(()), |flaw| Err((&FORWARD, format!("replaces {key}={old} by {new}, {flaw}"))))
+        self.flaw(key, &old, new).map_or(Ok(()), |flaw| Err((&FORWARD, text!("replaces {key}={old} by {new}, {flaw}"))))
     }
 
     /// What is wrong with a step from one object to the next.

@@ -32,8 +32,9 @@ use clients::Open;
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::{LocalTime, NodeId, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use repairs::{Debt, HintKeeper};
 
 const PLACED: Property = Property::always(
@@ -68,7 +69,7 @@ const SEEN: Property = Property::at_end(
 );
 
 /// The property that is broken, and what was seen.
-type Broken = (&'static Property, String);
+type Broken = (&'static Property, Text);
 
 /// The first `members` servers, once around the ring from a range on.
 fn walk(range: u32, members: u32) -> impl Iterator<Item = NodeId> + Clone {
@@ -208,7 +209,7 @@ impl Monitor<Msg> for Observer {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         let mut report = |node: NodeId, result: Result<(), Broken>| {
             if let Err((claim, text)) = result {
-                findings.violated(claim, format!("{} {text}", world.info(node).name));
+                findings.violated(claim, text!("{} {text}", world.info(node).name));
             }
         };
         for event in world.history() {

@@ -10,6 +10,7 @@ use crate::quorum::{Config, ReadRepair};
 use faultlab_check::Findings;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const LOOK_EVERY: Span = Span::from_millis(100);
 
@@ -133,7 +134,7 @@ impl Observer {
             if let Some(home) = self.replicas(*key).find(is_forgotten).filter(|_| self.syncs()) {
                 findings.violated(
                     &DELIVERED,
-                    format!("{} lacks {key}={version}, and no server keeps a hint for it", world.info(home).name),
+                    text!("{} lacks {key}={version}, and no server keeps a hint for it", world.info(home).name),
                 );
             }
         }
@@ -167,7 +168,7 @@ impl Observer {
                 let replica = &world.info(replica).name;
                 findings.violated(
                     &REPAIRED,
-                    format!("{name} has not brought {key}={version} to {replica} in {waited} without any fault"),
+                    text!("{name} has not brought {key}={version} to {replica} in {waited} without any fault"),
                 );
             }
             !is_due

@@ -5,8 +5,9 @@ use crate::quorum::message::{Msg, Timer};
 use crate::quorum::server::{Round, Server};
 use crate::quorum::{Config, HINTS};
 use faultlab_check::{Findings, Monitor, Property};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const ROUTED: Property = Property::always(
     "requests-go-to-healthy-servers",
@@ -42,7 +43,7 @@ impl Routing {
         if self.config.sloppy { self.config.nodes } else { self.config.n }
     }
 
-    fn judge(&mut self, world: &World<Msg>, node: NodeId, server: &Server) -> Option<String> {
+    fn judge(&mut self, world: &World<Msg>, node: NodeId, server: &Server) -> Option<Text> {
         let view = &mut self.views[node.index()];
         if let Some((number, round)) = server.rounds.last_key_value().filter(|(number, _)| **number > view.last_round) {
             view.last_round = *number;
@@ -54,24 +55,24 @@ impl Routing {
         // How soon a silent server counts as down is the choice of the failure detector.
         let silent = server.detector.0.len() as u32;
         let has_enough = silent + self.config.r.max(self.config.w) <= self.candidates();
-        has_enough.then(|| format!("refuses a request, although only {silent} of the servers owe it an answer"))
+        has_enough.then(|| text!("refuses a request, although only {silent} of the servers owe it an answer"))
     }
 
-    fn judge_round(&self, world: &World<Msg>, round: &Round) -> Option<String> {
+    fn judge_round(&self, world: &World<Msg>, round: &Round) -> Option<Text> {
         let is_replica = |home| ever_replicas(&self.config, round.key).any(|replica| replica == home);
         let stranger = round.slots.iter().find(|slot| !is_replica(slot.home))?;
-        Some(format!("begins a {round}, and takes {} for a replica of that key", world.info(stranger.home).name))
+        Some(text!("begins a {round}, and takes {} for a replica of that key", world.info(stranger.home).name))
     }
 
     /// A round takes one timeout, and one more for each stand-in. Only the time counts in which its timer runs, because a server may be paused.
-    fn judge_age(&mut self, world: &World<Msg>, node: NodeId) -> Option<String> {
+    fn judge_age(&mut self, world: &World<Msg>, node: NodeId) -> Option<Text> {
         let (number, round) = world.actor::<Server>(node)?.rounds.first_key_value()?;
         world.timers(node).find(|(timer, _)| *timer == Timer::Round(*number))?.1?;
         let (oldest, looks) = &mut self.views[node.index()].oldest;
         (*oldest, *looks) = (*number, if oldest == number { *looks + 1 } else { 0 });
         // Clocks may run at half the speed.
         let bound = (self.config.timeout + LOOK_EVERY).times(2 * self.config.attempts());
-        (LOOK_EVERY.times(*looks) > bound).then(|| format!("still waits for a {round} after {bound}"))
+        (LOOK_EVERY.times(*looks) > bound).then(|| text!("still waits for a {round} after {bound}"))
     }
 }
 
@@ -81,9 +82,9 @@ impl Monitor<Msg> for Routing {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        let mut report = |node: NodeId, flaw: Option<String>| {
+        let mut report = |node: NodeId, flaw: Option<Text>| {
             if let Some(flaw) = flaw {
-                findings.violated(&ROUTED, format!("{} {flaw}", world.info(node).name));
+                findings.violated(&ROUTED, text!("{} {flaw}", world.info(node).name));
             }
         };
         for (node, server) in world.acted().iter().filter_map(|node| Some((*node, world.actor::<Server>(*node)?))) {

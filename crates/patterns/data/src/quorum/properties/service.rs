@@ -5,8 +5,9 @@ use crate::quorum::message::Msg;
 use crate::quorum::object::Version;
 use crate::quorum::server::Server;
 use faultlab_check::{Backlog, Service, Task};
-use faultlab_core::engine::{NodeId, Span};
+use faultlab_core::engine::{NodeId, Span, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// How many delays of messages and disks the answer of a replica may take.
 const ROUND: u64 = 6;
@@ -63,12 +64,12 @@ fn tasks(world: &World<Msg>) -> Vec<Task> {
         let step =
             world.actor::<Server>(node).and_then(|server| server.step.as_ref()).filter(|_| all_up(world, config));
         let names = [
-            step.map(|step| format!("waits for {}: {}", if step.copies { "keys" } else { "confirmations" }, disk.ring)),
-            round.map(|round| format!("coordinates round {round}")),
+            step.map(|step| text!("waits for {}: {}", if step.copies { "keys" } else { "confirmations" }, disk.ring)),
+            round.map(|round| text!("coordinates round {round}")),
             disk.hints
                 .first_key_value()
-                .map(|((home, key), hint)| format!("keeps {key}={hint} for {}", world.info(*home).name)),
-            tombstone.map(|(key, object)| format!("keeps the expired {key}={object}")),
+                .map(|((home, key), hint)| text!("keeps {key}={hint} for {}", world.info(*home).name)),
+            tombstone.map(|(key, object)| text!("keeps the expired {key}={object}")),
         ];
         tasks.extend(names.into_iter().flatten().map(|name| Task::new(node, name)));
     }
@@ -76,7 +77,7 @@ fn tasks(world: &World<Msg>) -> Vec<Task> {
 }
 
 /// The servers that differ from another replica among them, or keep a hint for one.
-pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
     let config = config(world);
     let waits = |node: &NodeId| {
         let disk = world.node(*node).disk();
@@ -87,7 +88,7 @@ pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Str
             Some((peers.find(|peer| world.node(*peer).disk().objects.get(key) != Some(object))?, *key))
         });
         let (peer, key) = differing.or_else(|| disk.hints.keys().copied().find(|(home, _)| core.contains(home)))?;
-        Some((*node, format!("has another version of {key} than {}", world.info(peer).name)))
+        Some((*node, text!("has another version of {key} than {}", world.info(peer).name)))
     };
     core.iter().filter_map(waits).collect()
 }

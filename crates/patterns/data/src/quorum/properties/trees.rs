@@ -5,8 +5,9 @@ use crate::quorum::merkle::Branch;
 use crate::quorum::message::Msg;
 use crate::quorum::server::Server;
 use faultlab_check::{Findings, Monitor, Property};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const MATCHING: Property = Property::always(
     "trees-match-the-data",
@@ -27,14 +28,14 @@ impl Roots {
         Self { config: config.clone(), pause: PAUSE }
     }
 
-    fn mismatch(&self, world: &World<Msg>, range: u32, pair: [NodeId; 2]) -> Option<String> {
+    fn mismatch(&self, world: &World<Msg>, range: u32, pair: [NodeId; 2]) -> Option<Text> {
         let root = Branch::root(range);
         let hash = |node| world.actor::<Server>(node).filter(|_| world.is_up(node)).map(|it| it.trees.hash(root));
         let data = |node| world.node(node).disk().objects.iter().filter(|(key, _)| self.config.range(**key) == range);
         let [one, other] = pair.map(|node| &world.info(node).name);
         match (hash(pair[0])? == hash(pair[1])?, data(pair[0]).eq(data(pair[1]))) {
-            (true, false) => Some(format!("{one} and {other} have the same hash for {root}, but different data")),
-            (false, true) => Some(format!("{one} and {other} have different hashes for {root}, but the same data")),
+            (true, false) => Some(text!("{one} and {other} have the same hash for {root}, but different data")),
+            (false, true) => Some(text!("{one} and {other} have different hashes for {root}, but the same data")),
             _ => None,
         }
     }

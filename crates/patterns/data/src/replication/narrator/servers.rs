@@ -9,6 +9,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -63,7 +64,7 @@ impl Servers {
         if !std::mem::replace(&mut self.has_begun, true) {
             // This fixes the order of the rows, so that those of a group stay together.
             for node in self.groups.iter().flatten().take(FIRST_ROWS) {
-                step.show(TITLE, &node.to_string(), Vec::new());
+                step.show(TITLE, node.to_string(), Vec::new());
             }
         }
         if let Some((node, exchange)) = finished_exchange(world) {
@@ -98,17 +99,17 @@ impl Servers {
         let starts = finished_exchange(world).is_some_and(|(_, exchange)| exchange.input == Input::Start);
         match (was_primary, is_primary, term) {
             (false, true, _) if starts && world.incarnation(node) == 0 => {
-                step.routine(format!("{node} starts as the primary."));
+                step.routine(text!("{node} starts as the primary."));
             }
             (false, true, _) if starts => {
-                step.key(format!("{node} restarts as the primary, because it knows of no successor."));
+                step.key(text!("{node} restarts as the primary, because it knows of no successor."));
             }
             (false, true, _) => self.promote(world, node, group, before.map_or(node, |term| term.primary), step),
             (true, false, _) if !world.is_up(node) => {}
             (true, false, Some(Term { primary, .. })) => {
-                step.key(format!("{node} learns that {primary} has replaced it, and becomes a replica."));
+                step.key(text!("{node} learns that {primary} has replaced it, and becomes a replica."));
             }
-            (true, false, None) => step.key(format!("{node} is fenced for a failover, so it stops being the primary.")),
+            (true, false, None) => step.key(text!("{node} is fenced for a failover, so it stops being the primary.")),
             _ => {}
         }
     }
@@ -125,11 +126,11 @@ impl Servers {
         let is_rival = |other: &&NodeId| **other != node && serves(&self.servers[*other]);
         step.key(match self.groups[group].iter().find(is_rival) {
             Some(rival) if world.is_paused(*rival) => {
-                format!("{node} is promoted while the primary {rival} is paused.")
+                text!("{node} is promoted while the primary {rival} is paused.")
             }
-            Some(rival) => format!("{node} is promoted, but {rival} still acts as primary too. This is a split brain."),
-            None if predecessor == node => format!("{node} is promoted, and is the primary again."),
-            None => format!("{node} is promoted, and replaces {predecessor} as the primary."),
+            Some(rival) => text!("{node} is promoted, but {rival} still acts as primary too. This is a split brain."),
+            None if predecessor == node => text!("{node} is promoted, and is the primary again."),
+            None => text!("{node} is promoted, and replaces {predecessor} as the primary."),
         });
         for involved in [predecessor, node] {
             if let Some(server) = self.servers.get_mut(&involved) {
@@ -149,18 +150,18 @@ impl Servers {
             && S::primary(world, node).is_some_and(|primary| primary.has_replicas(world.steady_clock(node)))
         {
             server.misses_replicas = false;
-            step.key(format!("{node} hears from enough replicas again, so it accepts writes."));
+            step.key(text!("{node} hears from enough replicas again, so it accepts writes."));
         }
         for (to, message) in exchange.sent() {
             match (S::call(message), self.servers.get_mut(&node)) {
                 (Some(Call::Request(..)), _) => {
                     let Some(new) = self.successor(world, to) else { continue };
-                    let sentence = format!("Clients still send requests to {to}, although {new} is the primary now.");
+                    let sentence = text!("Clients still send requests to {to}, although {new} is the primary now.");
                     self.once.key(world, step, sentence);
                 }
                 (Some(Call::Response(_, Reply::Refused("NOREPLICAS"))), Some(server)) if !server.misses_replicas => {
                     server.misses_replicas = true;
-                    step.key(format!("{node} has not heard from enough replicas lately, so it refuses writes."));
+                    step.key(text!("{node} has not heard from enough replicas lately, so it refuses writes."));
                 }
                 _ => {}
             }
@@ -187,13 +188,13 @@ impl Servers {
         }
         let mut cells = Vec::new();
         if self.groups.len() > 1 {
-            cells.push(Cell::new(format!("shard {}", server.group + 1), Ink::Series(server.group)));
+            cells.push(Cell::new(text!("shard {}", server.group + 1), Ink::Series(server.group)));
         }
         cells.push(match term {
             _ if !world.is_up(node) => Cell::new("down", Ink::Quiet),
             _ if is_replaced => Cell::new("old primary", Ink::Pending),
             _ if server.is_primary => Cell::new("primary", Ink::Done),
-            Some(term) => Cell::new(format!("replica of {}", term.primary), Ink::Plain),
+            Some(term) => Cell::new(text!("replica of {}", term.primary), Ink::Plain),
             None => Cell::new("fenced", Ink::Pending),
         });
         if world.is_up(node) && world.is_paused(node) {
@@ -201,16 +202,16 @@ impl Servers {
         }
         let end = |node| P::log(world.node(node).disk()).position();
         let own = end(node);
-        cells.push(Cell::new(format!("offset {}", own.offset), Ink::Plain));
+        cells.push(Cell::new(text!("offset {}", own.offset), Ink::Plain));
         // Offsets can be compared only within one term.
         let ahead = term.map(|term| end(term.primary)).filter(|ahead| ahead.term == own.term);
         let lag = ahead.map_or(0, |ahead| ahead.offset.saturating_sub(own.offset));
         if lag > USUAL_LAG {
-            cells.push(Cell::new(format!("{lag} behind"), Ink::Pending));
+            cells.push(Cell::new(text!("{lag} behind"), Ink::Pending));
         }
         cells.extend(
             trouble.filter(|_| server.is_stopped || server.misses_replicas).map(|it| Cell::new(it, Ink::Pending)),
         );
-        step.show(TITLE, &node.to_string(), cells);
+        step.show(TITLE, node.to_string(), cells);
     }
 }

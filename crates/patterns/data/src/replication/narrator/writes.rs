@@ -12,6 +12,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -61,7 +62,7 @@ impl Writes {
             self.recount(store, world, step);
         }
         if recounts || !world.history().is_empty() {
-            let stranded = Cell::new(format!("{} missing on the primary", self.stranded.len()), Ink::Wrong);
+            let stranded = Cell::new(text!("{} missing on the primary", self.stranded.len()), Ink::Wrong);
             self.clients.show((!self.stranded.is_empty()).then_some(stranded), step);
         }
     }
@@ -89,13 +90,13 @@ impl Writes {
             }
             None if world.rollbacks(node) > 0 => {
                 step.key(match end.offset {
-                    0 => format!("{node} restarts with no data, because its disk has lost confirmed writes."),
-                    _ => format!("{node} restarts with what is left on its disk, which has lost confirmed writes."),
+                    0 => text!("{node} restarts with no data, because its disk has lost confirmed writes."),
+                    _ => text!("{node} restarts with what is left on its disk, which has lost confirmed writes."),
                 });
                 self.must_recount = true;
             }
             None if store.is_lossy() && world.incarnation(node) > 0 => {
-                step.key(format!("{node} restarts, and has lost whatever it had not saved to its disk."));
+                step.key(text!("{node} restarts, and has lost whatever it had not saved to its disk."));
                 self.must_recount = true;
             }
             None => {}
@@ -119,9 +120,7 @@ impl Writes {
         self.clients.lose(damage.lost, step);
         if let Some(primary) = damage.stranded.keys().next().filter(|_| !self.has_told_growth) {
             self.has_told_growth = true;
-            step.harm(format!(
-                "{client} gets an acknowledgement for a write that the primary {primary} does not have."
-            ));
+            step.harm(text!("{client} gets an acknowledgement for a write that the primary {primary} does not have."));
         }
     }
 
@@ -133,8 +132,8 @@ impl Writes {
         for (primary, count) in &damage.stranded {
             self.has_told_growth = false;
             step.harm(match count {
-                1 => format!("The primary {primary} lacks a write that was acknowledged."),
-                _ => format!("The primary {primary} lacks {count} writes that were acknowledged."),
+                1 => text!("The primary {primary} lacks a write that was acknowledged."),
+                _ => text!("The primary {primary} lacks {count} writes that were acknowledged."),
             });
         }
         self.clients.lose(damage.lost, step);
@@ -188,6 +187,6 @@ fn tell_full_copy<P: Replicated>(world: &World<P>, step: &mut Step) {
         && let Input::Message { from, .. } = exchange.input
         && exchange.has_counted(FULL_SYNCS)
     {
-        step.key(format!("{node} discards its own data, and takes a full copy from the primary {from}."));
+        step.key(text!("{node} discards its own data, and takes a full copy from the primary {from}."));
     }
 }

@@ -11,6 +11,7 @@ use faultlab_core::actor::{Counter, OpId};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const PERSIST: Property = Property::always(
     "clients-keep-trying",
@@ -86,12 +87,12 @@ impl Attempts {
             let repeats = after.requests - before.requests;
             if waited > attempt.times(repeats + 2) {
                 findings
-                    .violated(&PERSIST, format!("{name} gave up `{op}` after {waited} and at most {repeats} retries"));
+                    .violated(&PERSIST, text!("{name} gave up `{op}` after {waited} and at most {repeats} retries"));
             }
         } else if refused == Some(after.requests) {
-            findings.violated(&PERSIST, format!("`{op}` was refused, and {name} went on waiting for an answer"));
+            findings.violated(&PERSIST, text!("`{op}` was refused, and {name} went on waiting for an answer"));
         } else if waited > attempt && all_up(world) && after.declined == before.declined && !was_executed(op) {
-            findings.violated(&ANSWER, format!("no server executed `{op}`, and {name} got no answer in {waited}"));
+            findings.violated(&ANSWER, text!("no server executed `{op}`, and {name} got no answer in {waited}"));
         }
     }
 }

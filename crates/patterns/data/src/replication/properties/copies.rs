@@ -13,6 +13,7 @@ use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const MATCH: Property = Property::always(
     "replicas-match",
@@ -102,12 +103,12 @@ impl Copies {
         let (before, name) = (std::mem::replace(known, log.position()), &world.info(server).name);
         let may_go_back = self.restarts_lose_data && world.incarnation(server) > 0;
         if log.position() < before && !may_go_back {
-            findings.violated(&MATCH, format!("the log of {name} went back from {before} to {}", log.position()));
+            findings.violated(&MATCH, text!("the log of {name} went back from {before} to {}", log.position()));
         }
         let mut expected = log.position();
         for entry in log.backlog.iter().rev().take_while(|entry| entry.position > before) {
             if entry.position != std::mem::replace(&mut expected, entry.after) {
-                findings.violated(&MATCH, format!("the log of {name} has a gap after {}", entry.position));
+                findings.violated(&MATCH, text!("the log of {name} has a gap after {}", entry.position));
             }
             let reached = self.reached.entry(entry.position.term).or_default().entry(server).or_default();
             *reached = entry.position.offset.max(*reached);
@@ -134,7 +135,7 @@ impl Copies {
         if executed.len() > *allowed {
             findings.violated(
                 &ONCE,
-                format!("`{op}` was executed at {executed:?}; requests that were not refused: {allowed}"),
+                text!("`{op}` was executed at {executed:?}; requests that were not refused: {allowed}"),
             );
         }
     }
@@ -151,10 +152,10 @@ impl Copies {
         }
         match (self.incomplete, self.wait) {
             (true, _) => findings.unknown(COPIED.name, "one sync had more writes than the backlog holds"),
-            (false, 0) => findings.violated(&COPIED, format!("`{op}` was acknowledged before its primary had it")),
+            (false, 0) => findings.violated(&COPIED, text!("`{op}` was acknowledged before its primary had it")),
             (false, wait) => findings.violated(
                 &COPIED,
-                format!("`{op}` was acknowledged before its primary and {wait} of the replicas had it"),
+                text!("`{op}` was acknowledged before its primary and {wait} of the replicas had it"),
             ),
         }
     }
@@ -217,7 +218,7 @@ impl<P: Replicated> Monitor<P> for Copies {
             let other = *first.entry(*position).or_insert(*server);
             if P::log(world.confirmed(other)).contents != P::log(world.confirmed(*server)).contents {
                 let [one, other] = [other, *server].map(|node| &world.info(node).name);
-                findings.violated(&MATCH, format!("{one} and {other} are both at {position}, and hold different data"));
+                findings.violated(&MATCH, text!("{one} and {other} are both at {position}, and hold different data"));
             }
         }
     }

@@ -11,6 +11,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const SUCCEED: Property = Property::always(
     "operations-succeed-when-healthy",
@@ -111,7 +112,7 @@ impl<Q> Liveness<Q> {
         let (is_informed, name) = (first.1 < *invoked, &world.info(*client).name);
         let (took, needed) = (world.now().since(*invoked), world.slowest().times(STEPS));
         if succeeded && is_informed && is_urgent && took > needed && all_up(world) {
-            findings.violated(&PROMPT, format!("{name} waited {took} for {id}, and {needed} was enough time"));
+            findings.violated(&PROMPT, text!("{name} waited {took} for {id}, and {needed} was enough time"));
         }
         let is_patient = give_up > retry.times(PAUSES) + needed;
         let must_succeed = || is_patient && (all_up(world) || is_informed && self.quorums.can_serve(world, key));
@@ -124,7 +125,7 @@ impl<Q> Liveness<Q> {
         if !succeeded && must_succeed() {
             findings.violated(
                 &SUCCEED,
-                format!("{name} reports {id} as {answer}, although nothing had gone wrong for {healthy_for}"),
+                text!("{name} reports {id} as {answer}, although nothing had gone wrong for {healthy_for}"),
             );
         }
     }
@@ -153,10 +154,8 @@ impl<Q> Liveness<Q> {
             self.last_failover = world.now();
             self.has_judged_failover |= !world.is_up(primary);
             if healthy_for > self.promises.recovery && all_up(world) {
-                findings.violated(
-                    &STABLE,
-                    format!("{name} was replaced, although nothing had gone wrong for {healthy_for}"),
-                );
+                findings
+                    .violated(&STABLE, text!("{name} was replaced, although nothing had gone wrong for {healthy_for}"));
             }
         }
         let healthy_for = healthy_for.min(world.now().since(self.last_failover));
@@ -164,7 +163,7 @@ impl<Q> Liveness<Q> {
             self.has_judged_failover = true;
             findings.violated(
                 &REPLACED,
-                format!("{name} has been down for more than {healthy_for}, and is still the primary"),
+                text!("{name} has been down for more than {healthy_for}, and is still the primary"),
             );
         }
         let must_refuse = healthy_for > self.promises.detection && self.quorums.must_refuse(world, primary);
@@ -175,7 +174,7 @@ impl<Q> Liveness<Q> {
         {
             findings.violated(
                 &REFUSES,
-                format!("{name} executed `{op}`, although servers that it needs have been down for {healthy_for}"),
+                text!("{name} executed `{op}`, although servers that it needs have been down for {healthy_for}"),
             );
         }
     }

@@ -14,6 +14,7 @@ use faultlab_check::{Deadline, Monitor, Task};
 use faultlab_core::actor::Counter;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// How many delays of messages and disks an operation may need with all its redirections.
 pub(crate) const STEPS: u64 = 20;
@@ -116,6 +117,8 @@ pub(crate) fn surviving<P: Replicated>(
 pub(crate) fn lagging<P: Replicated>(world: &World<P>, group: impl Iterator<Item = NodeId> + Clone) -> Vec<Task> {
     let end = prevailing(world, group.clone()).position();
     let positions = group.map(|server| (server, P::log(world.confirmed(server)).position()));
-    let task = |(server, position)| Task::new(server, format!("lags behind its primary at {position}"));
+    let task = |(server, position): (NodeId, super::log::Position)| {
+        Task::new(server, text!("lags behind its primary at {position}"))
+    };
     positions.filter(|(_, position)| *position < end).map(task).collect()
 }

@@ -6,6 +6,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const NO_TRACE: Property = Property::always(
     "reads-are-not-recorded",
@@ -40,7 +41,7 @@ impl<P: Replicated> Monitor<P> for Reads {
                 HistoryEvent::Return { client, .. } if !self.writers.contains(client) => {
                     if let Some(server) = world.ids().find(|id| P::received(world.confirmed(*id)).knows(*client)) {
                         let [server, client] = [server, *client].map(|id| &world.info(id).name);
-                        findings.violated(&NO_TRACE, format!("{server} has saved a read of {client}"));
+                        findings.violated(&NO_TRACE, text!("{server} has saved a read of {client}"));
                     }
                 }
                 _ => {}

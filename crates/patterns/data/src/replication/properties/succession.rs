@@ -4,6 +4,7 @@ use crate::keyspace::Op;
 use crate::replication::log::{Position, Term};
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::text;
 
 pub(super) const COMPLETE: Property = Property::always(
     "new-primaries-are-complete",
@@ -41,7 +42,7 @@ fn compare((at, op): (Position, Op), Term { epoch, .. }: Term, base: Position, f
     if base < at {
         findings.violated(
             &COMPLETE,
-            format!(
+            text!(
                 "`{op}` was acknowledged as entry {at}, and the primary of epoch {epoch} began with a log up to {base}"
             ),
         );

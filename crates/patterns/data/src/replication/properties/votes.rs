@@ -3,6 +3,7 @@
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
+use faultlab_core::text;
 
 pub(crate) const ONE_VOTE: Property = Property::always(
     "one-vote-per-epoch",
@@ -32,7 +33,7 @@ impl Votes {
     ) {
         if let Some(before) = self.latest.insert(voter, epoch).filter(|before| *before >= epoch) {
             findings
-                .violated(&ONE_VOTE, format!("{name} votes in epoch {epoch}, and has already voted in epoch {before}"));
+                .violated(&ONE_VOTE, text!("{name} votes in epoch {epoch}, and has already voted in epoch {before}"));
         }
         self.voters.entry((epoch, candidate)).or_default().push(voter);
     }

@@ -10,8 +10,9 @@ use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const LEARN: Property = Property::always(
     "clients-learn-the-map",
@@ -42,7 +43,7 @@ impl Caches {
     }
 
     /// What the client should have learnt from its last operation, and has not.
-    fn mistake(&self, world: &World<Msg>, client: NodeId) -> Option<String> {
+    fn mistake(&self, world: &World<Msg>, client: NodeId) -> Option<Text> {
         let &(key, began, ended) = self.served.get(&client)?;
         if began <= world.fault_free_since()?.max(self.changed)
             || world.now().since(ended) <= world.slowest().times(STEPS)
@@ -55,7 +56,7 @@ impl Caches {
         }
         let (cached, owner) = (world.actor::<Client>(client)?.map().server(key), map.server(key));
         let [client, cached, owner] = [client, cached, owner].map(|node| &world.info(node).name);
-        (cached != owner).then(|| format!("{client} has used {key} on {owner}, and its map still names {cached}"))
+        (cached != owner).then(|| text!("{client} has used {key} on {owner}, and its map still names {cached}"))
     }
 }
 

@@ -6,6 +6,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const LEASES: Property = Property::always(
     "new-leaders-respect-leases",
@@ -46,7 +47,7 @@ impl Monitor<Msg> for Controllers {
             let (leads_since, version) = self.seen.entry(node).or_default();
             let before = std::mem::replace(version, core.machine().layout.version);
             if *version < before && world.is_up(node) {
-                findings.violated(&ADVANCES, format!("{name} went back from layout {before} to layout {version}"));
+                findings.violated(&ADVANCES, text!("{name} went back from layout {before} to layout {version}"));
             }
             *leads_since = leads_since.or(Some(now)).filter(|_| core.leads());
             let proposed =
@@ -55,7 +56,7 @@ impl Monitor<Msg> for Controllers {
                 && let Some(Command::Promote(replaced, _)) = proposed.map(|proposal| &proposal.command)
             {
                 let primary = &world.info(replaced.primary).name;
-                findings.violated(&LEASES, format!("{name} replaces {primary} only {led} after it became the leader"));
+                findings.violated(&LEASES, text!("{name} replaces {primary} only {led} after it became the leader"));
             }
         }
     }

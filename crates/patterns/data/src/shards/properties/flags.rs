@@ -8,6 +8,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const AGREED: Property = Property::always(
     "fail-needs-a-majority",
@@ -37,7 +38,7 @@ impl Flags {
             let reports = suspected_by.len();
             if server.has_failed(peer) && 2 * reports <= shards {
                 let [name, other] = [node, peer].map(|id| &world.info(id).name);
-                let text = format!("{name} marked {other} as FAIL, which {reports} of {shards} shards suspected");
+                let text = text!("{name} marked {other} as FAIL, which {reports} of {shards} shards suspected");
                 findings.violated(&AGREED, text);
             }
         }

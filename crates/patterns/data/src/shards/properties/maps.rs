@@ -12,6 +12,7 @@ use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::sync::Arc;
 
 const ADVANCE: Property = Property::always(
@@ -50,24 +51,24 @@ impl Maps {
         let before = std::mem::replace(&mut self.maps[server.index()], map.clone());
         let terms = || map.terms.iter().zip(&before.terms);
         if map.layout.version < before.layout.version || terms().any(|(new, old)| new < old) {
-            findings.violated(&ADVANCE, format!("{name} went back from the {before:?} to the {map:?}"));
+            findings.violated(&ADVANCE, text!("{name} went back from the {before:?} to the {map:?}"));
         }
         if *map == before && (map.epoch(), map.layout.version) != (0, 0) {
-            findings.violated(&ADVANCE, format!("{name} saved the {map:?} again"));
+            findings.violated(&ADVANCE, text!("{name} saved the {map:?} again"));
         }
         if !is_partition(&map.layout) {
-            findings
-                .violated(&ONE_OWNER, format!("the ranges of {name} in {:?} do not list each slot once", map.layout));
+            findings.violated(&ONE_OWNER, text!("the ranges of {name} in {:?} do not list each slot once", map.layout));
         }
         if *self.layouts.entry(map.layout.version).or_insert_with(|| map.layout.clone()) != map.layout {
-            findings.violated(&ONE_OWNER, format!("{name} has a second layout with version {}", map.layout.version));
+            findings.violated(&ONE_OWNER, text!("{name} has a second layout with version {}", map.layout.version));
         }
         if map.layout.version == before.layout.version + 1 && !self.follows(&before.layout, &map.layout) {
             findings.violated(
                 &ONE_OWNER,
-                format!(
+                text!(
                     "{name} goes from {:?} to {:?}, which moves other slots than were requested",
-                    before.layout, map.layout
+                    before.layout,
+                    map.layout
                 ),
             );
         }
@@ -104,7 +105,7 @@ impl Maps {
         let (votes, shards) = (voters.len(), self.config.shards as usize);
         if self.config.gossips() && 2 * votes <= shards {
             findings
-                .violated(&ELECTED, format!("{name} became a primary in epoch {epoch} with {votes} of {shards} votes"));
+                .violated(&ELECTED, text!("{name} became a primary in epoch {epoch} with {votes} of {shards} votes"));
         }
     }
 }
@@ -153,12 +154,12 @@ impl Monitor<Msg> for Maps {
                     Write::Map(map) if !self.config.gossips() && !self.is_committed(world, map) => {
                         findings.violated(
                             &COMMITTED,
-                            format!("{name} has the {map:?}, which most controllers have not saved"),
+                            text!("{name} has the {map:?}, which most controllers have not saved"),
                         );
                     }
                     Write::Map(map) => self.changed((node, name), map, findings),
                     Write::Vote(epoch, _) if self.maps[node.index()].primaries().all(|primary| primary != node) => {
-                        findings.violated(&ELECTED, format!("{name} votes in epoch {epoch}, although it is a replica"));
+                        findings.violated(&ELECTED, text!("{name} votes in epoch {epoch}, although it is a replica"));
                     }
                     Write::Vote(epoch, candidate) => self.votes.cast((node, name), *epoch, *candidate, findings),
                     _ => {}

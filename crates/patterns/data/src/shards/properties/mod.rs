@@ -18,6 +18,7 @@ use crate::replication::properties::{Promises, Quorums, is_quick, lagging, runni
 use faultlab_check::{Backlog, GoodPath, Monitor, Property, Service, Task};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const CONSISTENT: Property = Property::always(
     "only-failovers-lose-data",
@@ -107,7 +108,7 @@ pub(super) fn unfinished(config: &Config, world: &World<Msg>) -> Vec<Task> {
     for server in config.server_ids() {
         let own = &*world.confirmed(server).map;
         if *own != map {
-            tasks.push(Task::new(server, format!("has the old {own:?}")));
+            tasks.push(Task::new(server, text!("has the old {own:?}")));
         }
     }
     // The operator's tool, which is the last node, counts its times from its own start.
@@ -118,12 +119,12 @@ pub(super) fn unfinished(config: &Config, world: &World<Msg>) -> Vec<Task> {
         let left = world.confirmed(source).log.contents.values.keys().filter(|key| migration.contains(**key)).count();
         tasks.push(Task::new(
             source,
-            format!("has {left} keys left to move with {migration} in layout {}", map.layout.version),
+            text!("has {left} keys left to move with {migration} in layout {}", map.layout.version),
         ));
     } else if let Some(step) = due {
         let asked = map.layout.ranges().filter(|(first, last, _)| *first <= step.last && *last >= step.first);
         for (.., owner) in asked.filter(|(.., owner)| owner + 1 != step.to as Shard) {
-            let name = format!("still has slots for shard {} in layout {}", step.to, map.layout.version);
+            let name = text!("still has slots for shard {} in layout {}", step.to, map.layout.version);
             tasks.push(Task::new(map.terms[owner].primary, name));
         }
     }

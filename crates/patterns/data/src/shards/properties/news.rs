@@ -10,6 +10,7 @@ use crate::shards::server::Server;
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::sync::Arc;
 
 const DETECTED: Property = Property::always(
@@ -91,8 +92,7 @@ impl News {
                 };
                 if healthy_for > bound {
                     let [name, other] = [node, peer].map(|id| &world.info(id).name);
-                    findings
-                        .violated(&DETECTED, format!("{name} {mistake} {other} after {healthy_for} without a fault"));
+                    findings.violated(&DETECTED, text!("{name} {mistake} {other} after {healthy_for} without a fault"));
                 }
             }
         }
@@ -105,14 +105,14 @@ impl News {
             let own = &world.node(node).disk().map;
             let is_news = |map: &Map| map.layout.version > own.layout.version || map.epoch() > own.epoch();
             let missed = match &fact {
-                Fact::Map(map) if is_news(map) => format!("the {map:?}"),
+                Fact::Map(map) if is_news(map) => text!("the {map:?}"),
                 Fact::Failed(peer) if !server.has_failed(*peer) => {
-                    format!("the FAIL mark of {}", world.info(*peer).name)
+                    text!("the FAIL mark of {}", world.info(*peer).name)
                 }
                 _ => continue,
             };
             let (name, age) = (&world.info(node).name, world.now().since(at));
-            findings.violated(&ANNOUNCED, format!("{name} lacks {missed} after {age}"));
+            findings.violated(&ANNOUNCED, text!("{name} lacks {missed} after {age}"));
         }
     }
 
@@ -124,7 +124,7 @@ impl News {
             && self.promises.healthy_for(world, began) > Span::ZERO
         {
             let (name, age) = (&world.info(node).name, world.now().since(began));
-            findings.violated(&EPOCHS, format!("{name} has not heard of epoch {epoch} after {age}"));
+            findings.violated(&EPOCHS, text!("{name} has not heard of epoch {epoch} after {age}"));
         }
     }
 
@@ -140,10 +140,8 @@ impl News {
         let is_healthy = all_up(world) && self.promises.healthy_for(world, began) > self.config.node_timeout;
         if sent > most && (pairs == 0 || is_healthy && world.slowest().times(STEPS / 2) < self.config.tick()) {
             let span = world.now().since(began);
-            findings.violated(
-                &BOUNDED,
-                format!("the servers sent {sent} pings and pongs in {span}, and {most} are enough"),
-            );
+            findings
+                .violated(&BOUNDED, text!("the servers sent {sent} pings and pongs in {span}, and {most} are enough"));
         }
     }
 }

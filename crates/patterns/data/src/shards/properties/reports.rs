@@ -7,6 +7,7 @@ use crate::shards::server::Server;
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const REPORTED: Property = Property::always(
     "suspicions-are-reported",
@@ -66,7 +67,7 @@ impl Monitor<Msg> for Reports {
         {
             let ([name, from, about], age) =
                 ([node, from, about].map(|id| &world.info(id).name), world.now().since(at));
-            findings.violated(&REPORTED, format!("{name} has not heard after {age} that {from} suspects {about}"));
+            findings.violated(&REPORTED, text!("{name} has not heard after {age} that {from} suspects {about}"));
         }
         for &node in world.acted() {
             if let Some(server) = world.actor(node) {

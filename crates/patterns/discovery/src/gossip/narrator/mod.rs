@@ -9,6 +9,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 use roles::Roles;
@@ -110,20 +111,20 @@ impl Rumours {
             return;
         }
         match new.status {
-            Status::Unknown => step.key(format!("{node} deletes its record of {about}, and keeps no trace of it.")),
+            Status::Unknown => step.key(text!("{node} deletes its record of {about}, and keeps no trace of it.")),
             Status::Dead if is_relapse => {
-                step.harm(format!("{node} believes an old rumour, and takes {about} for dead again."))
+                step.harm(text!("{node} believes an old rumour, and takes {about} for dead again."))
             }
-            _ if is_relapse => step.harm(format!("{node} believes an old rumour, and takes {about} for alive again.")),
+            _ if is_relapse => step.harm(text!("{node} believes an old rumour, and takes {about} for alive again.")),
             Status::Dead => self.tell_death(node, about, world, step),
             _ => step.key(match finished_exchange(world).map(|(_, exchange)| &exchange.input) {
                 Some(Input::Timer(Timer::Period)) => {
-                    format!("{node} gets no answer to its probe of {about}, and suspects it.")
+                    text!("{node} gets no answer to its probe of {about}, and suspects it.")
                 }
                 Some(Input::Timer(Timer::Silence(_))) => {
-                    format!("{node} gets no heartbeat from {about} in time, and suspects it.")
+                    text!("{node} gets no heartbeat from {about} in time, and suspects it.")
                 }
-                _ => format!("{node} suspects {about}, because of what another member says."),
+                _ => text!("{node} suspects {about}, because of what another member says."),
             }),
         }
     }
@@ -131,17 +132,17 @@ impl Rumours {
     fn tell_death(&mut self, node: NodeId, about: NodeId, world: &World<Msg>, step: &mut Step) {
         if running(world, about).is_none() {
             self.true_deaths += 1;
-            step.key(format!("{node} declares {about} dead, and {about} has indeed stopped."));
+            step.key(text!("{node} declares {about} dead, and {about} has indeed stopped."));
         } else {
             self.false_deaths += 1;
             step.harm(match world.is_paused(about) {
-                true => format!("{node} declares {about} dead, although {about} is only paused."),
-                false => format!("{node} declares {about} dead, although {about} is running."),
+                true => text!("{node} declares {about} dead, although {about} is only paused."),
+                false => text!("{node} declares {about} dead, although {about} is running."),
             });
         }
-        let mut cells = vec![Cell::new(format!("rightly: {}", self.true_deaths), Ink::Plain)];
+        let mut cells = vec![Cell::new(text!("rightly: {}", self.true_deaths), Ink::Plain)];
         if self.false_deaths > 0 {
-            cells.push(Cell::new(format!("although alive: {}", self.false_deaths), Ink::Wrong));
+            cells.push(Cell::new(text!("although alive: {}", self.false_deaths), Ink::Wrong));
         }
         step.show(CLUSTER, "declared dead so far", cells);
     }
@@ -152,13 +153,13 @@ impl Rumours {
         match (old, new) {
             (Status::Dead, Status::Dead) => {}
             (_, Status::Dead) if opinions.dead.len() == others => {
-                step.key(format!("Now all other running members take {about} for dead."));
+                step.key(text!("Now all other running members take {about} for dead."));
             }
             (Status::Dead, Status::Alive) if opinions.alive == others => {
-                step.key(format!("All other running members take {about} for alive again."));
+                step.key(text!("All other running members take {about} for alive again."));
             }
             (Status::Suspect, Status::Alive) if opinions.alive == others => {
-                step.routine(format!("No member suspects {about} any more."));
+                step.routine(text!("No member suspects {about} any more."));
             }
             _ => {}
         }
@@ -177,13 +178,13 @@ impl Rumours {
             _ => None,
         };
         step.key(match heard.unwrap_or_default().status {
-            Status::Suspect => format!(
-                "{node} hears that it is suspected, and refutes that: it is alive in incarnation {incarnation}."
-            ),
-            Status::Dead => format!(
+            Status::Suspect => {
+                text!("{node} hears that it is suspected, and refutes that: it is alive in incarnation {incarnation}.")
+            }
+            Status::Dead => text!(
                 "{node} hears that it was declared dead, and refutes that: it is alive in incarnation {incarnation}."
             ),
-            _ => format!("{node} hears an old record of itself, and replaces it by one of incarnation {incarnation}."),
+            _ => text!("{node} hears an old record of itself, and replaces it by one of incarnation {incarnation}."),
         });
     }
 
@@ -194,7 +195,7 @@ impl Rumours {
             !opinions.suspect.is_empty() || !opinions.dead.is_empty() || !is_running && opinions.alive > 0;
         if self.nodes as usize > MOST_ROWS && !is_in_doubt {
             if self.shown.remove(&node) {
-                step.show(MEMBERS, &node.to_string(), Vec::new());
+                step.show(MEMBERS, node.to_string(), Vec::new());
             }
             return;
         }
@@ -209,7 +210,7 @@ impl Rumours {
             true => Cell::new("running", Ink::Plain),
         }];
         cells.extend(opinions.cells(is_running));
-        step.show(MEMBERS, &node.to_string(), cells);
+        step.show(MEMBERS, node.to_string(), cells);
     }
 }
 
@@ -227,20 +228,20 @@ impl Opinions {
 
     fn cells(&self, is_running: bool) -> Vec<Cell> {
         let who = |holders: &OrderedSet<NodeId>| match holders.len() {
-            ..=MOST_NAMES => holders.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
-            count => format!("{count} members"),
+            ..=MOST_NAMES => holders.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ").into(),
+            count => text!("{count} members"),
         };
         let mut cells = Vec::new();
         if self.alive > 0 {
             let ink = if is_running { Ink::Done } else { Ink::Pending };
-            cells.push(Cell::new(format!("seen as alive by {} of the others", self.alive), ink));
+            cells.push(Cell::new(text!("seen as alive by {} of the others", self.alive), ink));
         }
         if !self.suspect.is_empty() {
-            cells.push(Cell::new(format!("suspected by {}", who(&self.suspect)), Ink::Pending));
+            cells.push(Cell::new(text!("suspected by {}", who(&self.suspect)), Ink::Pending));
         }
         if !self.dead.is_empty() {
             let ink = if is_running { Ink::Wrong } else { Ink::Plain };
-            cells.push(Cell::new(format!("seen as dead by {}", who(&self.dead)), ink));
+            cells.push(Cell::new(text!("seen as dead by {}", who(&self.dead)), ink));
         }
         cells
     }
@@ -253,7 +254,7 @@ impl Narrator<Msg> for Rumours {
         let nodes = self.nodes;
         // Rows keep the order in which they were first shown.
         if self.opinions.is_empty() {
-            (0..nodes).for_each(|node| step.show(MEMBERS, &NodeId(node).to_string(), Vec::new()));
+            (0..nodes).for_each(|node| step.show(MEMBERS, NodeId(node).to_string(), Vec::new()));
         }
         for node in world.changed().iter().copied().filter(|node| node.0 < nodes) {
             self.follow_view(node, world, step);

@@ -7,6 +7,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -39,14 +40,14 @@ impl Roles {
         self.leaders.remove(&node);
         if running(world, node).is_some_and(|member| member.leader() == Some(node)) {
             if let Some(other) = self.leaders.first() {
-                step.harm(format!("{node} and {other} both lead now."));
+                step.harm(text!("{node} and {other} both lead now."));
             }
             self.leaders.insert(node);
         }
         let cells = match self.leaders.len() {
             0 => vec![Cell::new("nobody", Ink::Pending)],
             1 => self.leaders.iter().map(|leader| Cell::new(leader.to_string(), Ink::Done)).collect(),
-            _ => self.leaders.iter().map(|leader| Cell::new(format!("{leader} thinks it leads"), Ink::Wrong)).collect(),
+            _ => self.leaders.iter().map(|leader| Cell::new(text!("{leader} thinks it leads"), Ink::Wrong)).collect(),
         };
         step.show(CLUSTER, "leader", cells);
     }
@@ -54,19 +55,19 @@ impl Roles {
 
 fn tell(node: NodeId, old: &str, new: &str, input: &Input<Msg>, step: &mut Step) {
     step.key(match (old, new, input) {
-        (_, "joining", _) => format!("{node} begins to join the cluster. It knows only the addresses of the seeds."),
-        (_, "leaving", _) => format!("{node} tells the others that it leaves."),
-        (_, "outside", Input::Timer(Timer::Depart)) => format!("{node} has had time to say goodbye, and stops."),
-        (_, "outside", _) => format!("{node} is killed, and tells nobody."),
-        ("leaving", _, _) => format!("{node} is asked to stay, and takes its goodbye back."),
+        (_, "joining", _) => text!("{node} begins to join the cluster. It knows only the addresses of the seeds."),
+        (_, "leaving", _) => text!("{node} tells the others that it leaves."),
+        (_, "outside", Input::Timer(Timer::Depart)) => text!("{node} has had time to say goodbye, and stops."),
+        (_, "outside", _) => text!("{node} is killed, and tells nobody."),
+        ("leaving", _, _) => text!("{node} is asked to stay, and takes its goodbye back."),
         (_, "leader", Input::Timer(Timer::Victory)) => {
-            format!("{node} hears no objection from a higher member, so it becomes the leader.")
+            text!("{node} hears no objection from a higher member, so it becomes the leader.")
         }
-        (_, "leader", _) => format!("The name of {node} has travelled around the ring, so it becomes the leader."),
+        (_, "leader", _) => text!("The name of {node} has travelled around the ring, so it becomes the leader."),
         ("leader", _, Input::Message { from, message: Msg::Elected }) => {
-            format!("{node} hears that {from} has won an election, and stops leading.")
+            text!("{node} hears that {from} has won an election, and stops leading.")
         }
-        ("joining", _, Input::Message { from, .. }) => format!("{node} gets the view of {from}, and is a member."),
+        ("joining", _, Input::Message { from, .. }) => text!("{node} gets the view of {from}, and is a member."),
         _ => return,
     });
 }

@@ -9,6 +9,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const OBEYED: Property = Property::always(
     "commands-stay-in-effect",
@@ -63,8 +64,7 @@ impl Monitor<Msg> for Commands {
                         if *ret == Some(Answer::TimedOut)
                             && (waited < GIVE_UP / 3 || is_reachable(world, command.member))
                         {
-                            findings
-                                .violated(&DELIVERED, format!("`{command:?}` timed out needlessly, after {waited}"));
+                            findings.violated(&DELIVERED, text!("`{command:?}` timed out needlessly, after {waited}"));
                         }
                     }
                 }
@@ -72,7 +72,7 @@ impl Monitor<Msg> for Commands {
         }
         for node in world.acted().iter().chain(&answered) {
             if node.0 >= self.founders && !self.last.contains_key(node) && running(world, *node).is_some() {
-                findings.violated(&OBEYED, format!("the spare {} takes part without a command", Name(*node)));
+                findings.violated(&OBEYED, text!("the spare {} takes part without a command", Name(*node)));
             }
             let Some((_, command, true, _)) = self.last.get(node).filter(|_| world.is_up(*node)) else { continue };
             let own = running(world, *node).map(|member| member.own()).filter(|own| own.is_live());
@@ -83,8 +83,8 @@ impl Monitor<Msg> for Commands {
                 Change::Tag(tag) => own.is_none_or(|own| own.tag == tag),
             };
             if !follows {
-                let state = own.map_or("no member".into(), |own| format!("{own:?}"));
-                findings.violated(&OBEYED, format!("{} acknowledged `{command:?}`, and is {state}", Name(*node)));
+                let state = own.map_or("no member".into(), |own| text!("{own:?}"));
+                findings.violated(&OBEYED, text!("{} acknowledged `{command:?}`, and is {state}", Name(*node)));
             }
         }
     }

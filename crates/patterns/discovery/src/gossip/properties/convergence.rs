@@ -5,8 +5,9 @@ use crate::gossip::member::{CATALOG, Member};
 use crate::gossip::view::Name;
 use crate::gossip::{Config, Detector, Msg, running};
 use faultlab_check::{Findings, Memory, Monitor, Property};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const CONVERGED: Property = Property::always(
     "views-converge-when-healthy",
@@ -26,19 +27,19 @@ fn members(world: &World<Msg>, nodes: impl Iterator<Item = NodeId>) -> Vec<(Node
 }
 
 /// The first of these members about which a member is wrong, in words.
-fn mistake(member: &Member, members: &[(NodeId, &Member)]) -> Option<String> {
+fn mistake(member: &Member, members: &[(NodeId, &Member)]) -> Option<Text> {
     let (about, other) = members.iter().find(|(about, other)| member.view().get(*about) != other.own())?;
-    Some(format!("lists {} as {:?}, but it is {:?}", Name(*about), member.view().get(*about), other.own()))
+    Some(text!("lists {} as {:?}, but it is {:?}", Name(*about), member.view().get(*about), other.own()))
 }
 
 /// The first member of the core that is wrong about another one, or that lists a stopped node as live.
-pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
     let members = members(world, core.iter().copied());
     let stopped: Vec<_> =
         world.ids().filter(|node| !world.info(*node).client && running(world, *node).is_none()).collect();
     let undetected = |member: &Member| {
         let about = stopped.iter().find(|about| member.view().get(**about).is_live())?;
-        Some(format!("has not noticed that {} has stopped", Name(*about)))
+        Some(text!("has not noticed that {} has stopped", Name(*about)))
     };
     Vec::from_iter(
         members
@@ -119,7 +120,7 @@ impl Monitor<Msg> for Convergence {
         if is_due
             && let Some((node, wrong)) = members.iter().find_map(|(node, it)| Some((*node, mistake(it, &members)?)))
         {
-            findings.violated(&CONVERGED, format!("after {fault_free} without a fault {} {wrong}", Name(node)));
+            findings.violated(&CONVERGED, text!("after {fault_free} without a fault {} {wrong}", Name(node)));
         }
         let is_due =
             self.config.catalog_interval.is_some_and(|interval| has_lasted(interval * 2 * (self.stretch() + 1)));
@@ -130,7 +131,7 @@ impl Monitor<Msg> for Convergence {
             let (node, tag) = (Name(*node), member.own().tag);
             findings.violated(
                 &REPORTED,
-                format!("after {fault_free} without a fault the catalog lacks the tag {tag} of {node}"),
+                text!("after {fault_free} without a fault the catalog lacks the tag {tag} of {node}"),
             );
         }
     }

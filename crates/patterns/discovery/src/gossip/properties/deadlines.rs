@@ -11,6 +11,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const COMPLETE: Property = Property::always(
     "failures-are-detected",
@@ -101,7 +102,7 @@ impl Deadlines {
                 let (node, about) = (Name(node), Name(*about));
                 findings.violated(
                     &COMPLETE,
-                    format!("{about} has stopped, and {node} has listed it as {record:?} for {waited} since"),
+                    text!("{about} has stopped, and {node} has listed it as {record:?} for {waited} since"),
                 );
             }
         }
@@ -119,7 +120,7 @@ impl Deadlines {
         if clock.since(since) > self.gossip_limit() {
             findings.violated(
                 &QUIET,
-                format!("{} still spreads rumours {} after its view last changed", Name(node), clock.since(since)),
+                text!("{} still spreads rumours {} after its view last changed", Name(node), clock.since(since)),
             );
         }
     }

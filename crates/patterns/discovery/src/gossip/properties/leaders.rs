@@ -6,6 +6,7 @@ use crate::gossip::{Msg, running};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const UNIQUE: Property = Property::always(
     "one-leader-at-a-time",
@@ -28,7 +29,7 @@ impl Monitor<Msg> for Leaders {
         let leads = |node: &NodeId| running(world, *node).is_some_and(|member| member.leader() == Some(*node));
         for node in world.acted().iter().copied().filter(leads) {
             if let Some(other) = self.last.replace(node).filter(|other| *other != node && leads(other)) {
-                findings.violated(&UNIQUE, format!("{} leads while {} still does", Name(node), Name(other)));
+                findings.violated(&UNIQUE, text!("{} leads while {} still does", Name(node), Name(other)));
             }
         }
     }

@@ -7,6 +7,7 @@ use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const MONOTONE: Property = Property::always(
     "old-news-never-wins",
@@ -73,7 +74,7 @@ impl Records {
         let before = std::mem::replace(&mut seen.view, member.view().clone());
         for about in changed {
             let (old, new) = (before.get(about), member.view().get(about));
-            let change = || format!("{} changed {} from {old:?} to {new:?}", Name(node), Name(about));
+            let change = || text!("{} changed {} from {old:?} to {new:?}", Name(node), Name(about));
             if about == node {
                 self.announced.insert((node, new));
             }
@@ -83,7 +84,7 @@ impl Records {
             }
             let source = if new.status == Status::Left { new } else { new.with(Status::Alive) };
             if !self.announced.contains(&(about, source)) {
-                findings.violated(&AUTHENTIC, format!("{}, but {} never announced {source:?}", change(), Name(about)));
+                findings.violated(&AUTHENTIC, text!("{}, but {} never announced {source:?}", change(), Name(about)));
             }
             let clock = world.steady_clock(node);
             let suspected = seen.suspects.remove(&about).map_or(Span::ZERO, |since| clock.since(since));
@@ -92,7 +93,7 @@ impl Records {
             } else if new.status == Status::Dead && self.declared.insert((about, new.incarnation)) {
                 self.accuracy.death(about, world.now());
                 if suspected < self.shortest_suspicion {
-                    findings.violated(&PATIENT, format!("{} after a suspicion of {suspected}", change()));
+                    findings.violated(&PATIENT, text!("{} after a suspicion of {suspected}", change()));
                 }
             }
         }

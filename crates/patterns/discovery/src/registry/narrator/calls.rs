@@ -11,6 +11,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 /// After so many calls in a row are served, an outage of a client is over.
@@ -55,14 +56,14 @@ impl Calls {
             };
             self.tell_attempt(node, callee, fate(callee, world), step);
             if exchange.has_counted(EJECTIONS) && self.callers.entry(node).or_default().avoided.insert(called) {
-                step.key(format!("{node} avoids {} for a while, because its calls there fail.", called.address));
+                step.key(text!("{node} avoids {} for a while, because its calls there fail.", called.address));
             }
         }
         if let (Some((_, false)), Some((_, true))) = (before, picked) {
-            step.key(format!("{node} goes on calling with its last list, which may be out of date."));
+            step.key(text!("{node} goes on calling with its last list, which may be out of date."));
         }
         if exchange.has_counted(RELISTS) {
-            step.key(format!("{node} cannot continue its watch, and asks for the whole list."));
+            step.key(text!("{node} cannot continue its watch, and asks for the whole list."));
         }
         for event in world.history() {
             if let HistoryEvent::Return { ret: Some(answer), .. } = event {
@@ -74,7 +75,7 @@ impl Calls {
     fn count(&mut self, row: &'static str, step: &mut Step) {
         let total = self.totals.entry(row).or_default();
         *total += 1;
-        let text = if *total == 1 { "once".to_owned() } else { format!("{total} times") };
+        let text = if *total == 1 { text!("once") } else { text!("{total} times") };
         step.show(CALLS, row, vec![Cell::new(text, Ink::Wrong)]);
     }
 
@@ -89,16 +90,16 @@ impl Calls {
         }
         let address = called.address;
         match fate {
-            Fate::Dead => step.harm(format!(
+            Fate::Dead => step.harm(text!(
                 "{node} calls {address} and gets no answer: {address} is dead, but was still on its list."
             )),
-            Fate::Replaced => step.harm(format!(
+            Fate::Replaced => step.harm(text!(
                 "{node} calls {address} in vain: the instance on its list is dead, and a new one has that address."
             )),
-            Fate::Hangs => step.harm(format!("{node} calls {address}, which hangs, and gets no answer.")),
-            Fate::Paused => step.key(format!("{node} calls {address}, which is paused, and gets no answer.")),
+            Fate::Hangs => step.harm(text!("{node} calls {address}, which hangs, and gets no answer.")),
+            Fate::Paused => step.key(text!("{node} calls {address}, which is paused, and gets no answer.")),
             Fate::Runs => {
-                step.key(format!("An attempt of {node} to call {address} fails, although {address} is running."))
+                step.key(text!("An attempt of {node} to call {address} fails, although {address} is running."))
             }
         }
     }
@@ -117,13 +118,13 @@ impl Calls {
                 caller.served_in_a_row = caller.served_in_a_row.saturating_add(1);
                 if caller.served_in_a_row == RECOVERY && !caller.outage.is_empty() {
                     caller.outage.clear();
-                    step.key(format!("The last {RECOVERY} calls of {node} were served."));
+                    step.key(text!("The last {RECOVERY} calls of {node} were served."));
                 }
                 return;
             }
             Answer::Served { by, .. } => (
                 "wrong service",
-                format!(
+                text!(
                     "Another service now has the address of {}, and carries out a call of {node} that was not meant for it.",
                     by.address
                 ),
@@ -131,22 +132,22 @@ impl Calls {
             // All runs begin with empty lists.
             _ if !client.cache().knew() => {
                 if caller.outage.insert("no list yet") {
-                    step.key(format!("A call of {node} fails, because {node} has not learnt of any instance yet."));
+                    step.key(text!("A call of {node} fails, because {node} has not learnt of any instance yet."));
                 }
                 return;
             }
             Answer::NobodyKnown if client.cache().is_empty() => {
-                ("empty list", format!("A call of {node} fails, because its list is empty."))
+                ("empty list", text!("A call of {node} fails, because its list is empty."))
             }
             Answer::NobodyKnown => {
-                ("nobody ready", format!("A call of {node} fails, because no instance on its list is marked as ready."))
+                ("nobody ready", text!("A call of {node} fails, because no instance on its list is marked as ready."))
             }
             Answer::Failed if exchange.fired(Timer::Refresh) => (
                 "no list",
-                format!("A call of {node} fails, because {node} asks for the list before each call and gets none."),
+                text!("A call of {node} fails, because {node} asks for the list before each call and gets none."),
             ),
             Answer::Failed => {
-                ("all attempts failed", format!("A call of {node} fails, because all its attempts have failed."))
+                ("all attempts failed", text!("A call of {node} fails, because all its attempts have failed."))
             }
         };
         caller.served_in_a_row = 0;

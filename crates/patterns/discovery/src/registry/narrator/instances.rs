@@ -9,6 +9,7 @@ use faultlab_core::actor::Exchange;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 
 /// Instances that must register again within this time of each other count as one event.
@@ -40,25 +41,25 @@ impl Instances {
         let Some(exchange) = exchange else { return true };
         match (phase, instance.phase()) {
             _ if hangs && !hung => {
-                step.key(format!("{node} hangs. It answers no calls, but that does not end its lease."))
+                step.key(text!("{node} hangs. It answers no calls, but that does not end its lease."))
             }
             _ if exchange.has_counted(RESTARTS) => {
-                step.key(format!("{node} has failed its liveness probes, so the health checker restarts it."));
+                step.key(text!("{node} has failed its liveness probes, so the health checker restarts it."));
             }
-            (_, Phase::Starting) => step.routine(format!("A new instance starts at the address of {node}.")),
+            (_, Phase::Starting) => step.routine(text!("A new instance starts at the address of {node}.")),
             (Phase::Listed, Phase::Registering) => {
-                let sentence = format!("The registry refuses to renew the lease of {node}, so {node} registers again.");
+                let sentence = text!("The registry refuses to renew the lease of {node}, so {node} registers again.");
                 match self.last_refusal.replace(now).is_some_and(|last| now.since(last) < WAVE) {
                     true => step.routine(sentence),
                     false => step.key(sentence),
                 }
             }
-            (_, Phase::Listed) => step.routine(format!("{node} has registered, and has a lease.")),
-            (Phase::Listed, Phase::Leaving) => step.routine(format!("{node} begins to shut down, and deregisters.")),
+            (_, Phase::Listed) => step.routine(text!("{node} has registered, and has a lease.")),
+            (Phase::Listed, Phase::Leaving) => step.routine(text!("{node} begins to shut down, and deregisters.")),
             (Phase::Listed, Phase::Draining) => {
-                step.routine(format!("{node} begins to shut down, without deregistering."))
+                step.routine(text!("{node} begins to shut down, without deregistering."))
             }
-            (_, Phase::Away) => step.routine(format!("{node} stops.")),
+            (_, Phase::Away) => step.routine(text!("{node} stops.")),
             _ => {}
         }
         true
@@ -83,8 +84,8 @@ impl Instances {
         }
         if exchange.is_some_and(|exchange| exchange.has_counted(HEALTH_CHANGES)) {
             step.key(match finding.healthy {
-                true => format!("{address} passes its health checks again, and is reported as ready."),
-                false => format!("{address} fails its health checks, and is reported as not ready."),
+                true => text!("{address} passes its health checks again, and is reported as ready."),
+                false => text!("{address} fails its health checks, and is reported as not ready."),
             });
         }
     }

@@ -11,9 +11,10 @@ use crate::registry::name::{Occupant, Service};
 use crate::registry::revision::{Change, Mark, Origin, Revision};
 use crate::registry::server::Server;
 use faultlab_core::actor::{Actor, Exchange, Input};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::has_wrong_clock;
 
@@ -66,7 +67,7 @@ impl Lists {
             tell_role(node, role, server.role(), step);
         }
         if exchange.input == Input::Start && server.core().is_none() && world.incarnation(node) > 0 {
-            step.key(format!("{node} starts with an empty list, because it keeps the list only in memory."));
+            step.key(text!("{node} starts with an empty list, because it keeps the list only in memory."));
         }
         let Mark { origin, revision } = server.mark();
         let told = self.told.entry(origin).or_default();
@@ -75,7 +76,7 @@ impl Lists {
         *told = revision.max(*told);
         self.tell_changes(node, changes.into_iter().rev(), world, step);
         if keeps_overdue && !kept_overdue {
-            step.key(format!("Self-preservation keeps {node} from removing instances whose leases have run out."));
+            step.key(text!("Self-preservation keeps {node} from removing instances whose leases have run out."));
         }
     }
 
@@ -93,40 +94,40 @@ impl Lists {
             let is_dead = matches!(fate, Fate::Dead | Fate::Replaced);
             match change {
                 Change::Put { ready: true, .. } if is_dead => {
-                    step.key(format!("{node} lists an instance at {address} that is already dead."));
+                    step.key(text!("{node} lists an instance at {address} that is already dead."));
                 }
                 Change::Put { .. } => _ = self.expired.remove(&occupant),
                 Change::Remove { expired: false, .. } if is_dead => {
-                    step.key(format!(
+                    step.key(text!(
                         "{node} hears that the instance at {address} has ended, and removes it from the list."
                     ));
                 }
                 Change::Remove { expired: false, .. } => {
-                    step.routine(format!("{node} removes {address}, which has deregistered."))
+                    step.routine(text!("{node} removes {address}, which has deregistered."))
                 }
                 Change::Remove { .. } if !self.expired.insert(occupant) => {}
                 Change::Remove { .. } if fate == Fate::Runs && world.actor(address).is_some_and(wants_calls) => {
                     victims.push(address)
                 }
                 Change::Remove { .. } if has_wrong_clock(world, node) => {
-                    step.key(format!("By its own clock, {node} finds that the lease of {address} has run out. It removes it from the list."));
+                    step.key(text!("By its own clock, {node} finds that the lease of {address} has run out. It removes it from the list."));
                 }
                 Change::Remove { .. } if is_dead => {
-                    step.key(format!(
+                    step.key(text!(
                         "The lease of the dead instance at {address} has run out, so {node} removes it from the list."
                     ));
                 }
                 Change::Remove { .. } => {
-                    step.key(format!("The lease of {address} has run out, so {node} removes it from the list."))
+                    step.key(text!("The lease of {address} has run out, so {node} removes it from the list."))
                 }
             }
         }
         match victims[..] {
             [] => {}
-            [victim] => step.harm(format!(
+            [victim] => step.harm(text!(
                 "{node} considers the lease of {victim} expired and removes it, although {victim} is running."
             )),
-            _ => step.harm(format!(
+            _ => step.harm(text!(
                 "{node} considers the leases of {} instances expired and removes them, although they are running.",
                 victims.len()
             )),
@@ -139,11 +140,11 @@ impl Lists {
         for write in world.became_confirmed(node) {
             match write {
                 Write::Apply(record, plan) if self.plans.insert(*record, *plan) > Some(*plan) => {
-                    step.key(format!("An old plan replaces a newer one in the DNS record of service {record}."));
+                    step.key(text!("An old plan replaces a newer one in the DNS record of service {record}."));
                 }
                 Write::Delete(plan) => {
                     for (record, _) in self.plans.iter().filter(|(_, followed)| *followed == plan) {
-                        step.harm(format!("A clean-up deletes the plan that the DNS record of service {record} uses, so the record is empty."));
+                        step.harm(text!("A clean-up deletes the plan that the DNS record of service {record} uses, so the record is empty."));
                     }
                 }
                 _ => {}
@@ -181,20 +182,20 @@ impl Lists {
             let mut cells =
                 if world.is_up(node) { cells(&list, service, world) } else { vec![Cell::new("down", Ink::Quiet)] };
             cells.extend(warning.map(|text| Cell::new(text, Ink::Pending)));
-            step.show(title, &node.to_string(), cells);
+            step.show(title, node.to_string(), cells);
         }
     }
 }
 
 fn tell_role(node: NodeId, old: &str, new: &str, step: &mut Step) {
     match (old, new) {
-        (_, "leader") => step.key(format!("{node} wins the election of the registries, and now watches the leases.")),
-        ("leader", _) => step.key(format!("{node} no longer leads the registries.")),
+        (_, "leader") => step.key(text!("{node} wins the election of the registries, and now watches the leases.")),
+        ("leader", _) => step.key(text!("{node} no longer leads the registries.")),
         (_, "pre-candidate") => {
-            step.routine(format!("{node} hears from no leader, and asks whether it could win an election."))
+            step.routine(text!("{node} hears from no leader, and asks whether it could win an election."))
         }
-        (_, "candidate") => step.routine(format!("{node} calls an election.")),
-        _ => step.routine(format!("{node} gives up its election, and follows.")),
+        (_, "candidate") => step.routine(text!("{node} calls an election.")),
+        _ => step.routine(text!("{node} gives up its election, and follows.")),
     }
 }
 
@@ -210,7 +211,7 @@ fn show_zone(node: NodeId, world: &World<Msg>, step: &mut Step) {
             None if zone.records.contains_key(&record) => vec![Cell::new("empty: its plan was deleted", Ink::Wrong)],
             None => Vec::new(),
         };
-        step.show(REGISTRY, &format!("DNS, service {record}"), cells);
+        step.show(REGISTRY, text!("DNS, service {record}"), cells);
     }
 }
 
@@ -222,12 +223,12 @@ fn cells(list: &Listed, service: Option<Service>, world: &World<Msg>) -> Vec<Cel
         groups.entry(is_ready.then(|| fate(*occupant, world))).or_default().push(occupant.address);
     }
     let cell = |(fate, nodes): (&Option<Fate>, &Vec<NodeId>)| match fate {
-        Some(Fate::Runs) => Cell::new(format!("running: {}", who(nodes)), Ink::Done),
-        Some(Fate::Paused) => Cell::new(format!("paused: {}", who(nodes)), Ink::Pending),
-        Some(Fate::Hangs) => Cell::new(format!("hung but listed: {}", who(nodes)), Ink::Wrong),
-        Some(Fate::Dead) => Cell::new(format!("dead but listed: {}", who(nodes)), Ink::Wrong),
-        Some(Fate::Replaced) => Cell::new(format!("replaced but listed: {}", who(nodes)), Ink::Wrong),
-        None => Cell::new(format!("not ready: {}", who(nodes)), Ink::Pending),
+        Some(Fate::Runs) => Cell::new(text!("running: {}", who(nodes)), Ink::Done),
+        Some(Fate::Paused) => Cell::new(text!("paused: {}", who(nodes)), Ink::Pending),
+        Some(Fate::Hangs) => Cell::new(text!("hung but listed: {}", who(nodes)), Ink::Wrong),
+        Some(Fate::Dead) => Cell::new(text!("dead but listed: {}", who(nodes)), Ink::Wrong),
+        Some(Fate::Replaced) => Cell::new(text!("replaced but listed: {}", who(nodes)), Ink::Wrong),
+        None => Cell::new(text!("not ready: {}", who(nodes)), Ink::Pending),
     };
     let mut cells: Vec<Cell> = groups.iter().map(cell).collect();
     if list.is_empty() {
@@ -242,14 +243,14 @@ fn cells(list: &Listed, service: Option<Service>, world: &World<Msg>) -> Vec<Cel
     };
     let missing: Vec<NodeId> = world.running::<Instance>().filter(is_missing).map(|(node, _)| node).collect();
     if !missing.is_empty() {
-        cells.push(Cell::new(format!("running but not listed: {}", who(&missing)), Ink::Pending));
+        cells.push(Cell::new(text!("running but not listed: {}", who(&missing)), Ink::Pending));
     }
     cells
 }
 
-fn who(nodes: &[NodeId]) -> String {
+fn who(nodes: &[NodeId]) -> Text {
     match nodes.len() {
-        ..=MOST_NAMES => nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "),
-        count => count.to_string(),
+        ..=MOST_NAMES => nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ").into(),
+        count => count.to_string().into(),
     }
 }

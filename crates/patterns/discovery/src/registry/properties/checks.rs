@@ -8,6 +8,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const ROW: &str = "checks-need-a-row";
 
@@ -51,12 +52,12 @@ impl Rows {
         *last = good;
         if healthy != good && *row >= if good { checks.rise } else { checks.fall } {
             let (word, what) = if good { ("unready", "good") } else { ("ready", "bad") };
-            findings.broken(ROW, format!("{occupant:?} still counts as {word} after {row} {what} results in a row"));
+            findings.broken(ROW, text!("{occupant:?} still counts as {word} after {row} {what} results in a row"));
         }
         let needed = if healthy { checks.rise } else { checks.fall };
         if std::mem::replace(was_healthy, healthy) != healthy && (healthy != good || *row < needed) {
             let (word, what) = if healthy { ("ready", "good") } else { ("unready", "bad") };
-            let text = format!("{occupant:?} counts as {word} after {row} {what} results in a row, not {needed}");
+            let text = text!("{occupant:?} counts as {word} after {row} {what} results in a row, not {needed}");
             findings.broken(ROW, text);
         }
     }

@@ -12,6 +12,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const NEVER_OUT: &str = "clients-never-run-out";
 const NOBODY_ELSE: &str = "nobody-else-answers";
@@ -106,7 +107,7 @@ impl Calls {
         if let Some(living) = self.layout.instances().find(lives) {
             let (name, living) = (&world.info(node).name, &world.info(living).name);
             let text =
-                format!("{name} has no instance of {:?} in its list, although {living} is running", client.service());
+                text!("{name} has no instance of {:?} in its list, although {living} is running", client.service());
             findings.broken(NEVER_OUT, text);
         }
     }
@@ -141,7 +142,7 @@ impl Calls {
             findings.happened(SERVED);
             if wanted != *service {
                 let name = &world.info(*client).name;
-                let text = format!("{name} called {wanted:?}, but {by:?} of {service:?} served the call");
+                let text = text!("{name} called {wanted:?}, but {by:?} of {service:?} served the call");
                 findings.broken(NOBODY_ELSE, text);
             }
         }

@@ -14,6 +14,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const KEPT: &str = "a-renewed-lease-is-kept";
 const REASON: &str = "instances-leave-for-a-reason";
@@ -136,7 +137,7 @@ impl Departures {
         let service = instance.service();
         if !server.catalog().records().any(|(of, listed, _)| (of, listed) == (service, occupant)) {
             let name = &world.info(promise.by).name;
-            let text = format!("{name} confirmed that it lists {occupant:?} of {service:?}, but it does not");
+            let text = text!("{name} confirmed that it lists {occupant:?} of {service:?}, but it does not");
             findings.broken(KEPT, text);
         }
     }
@@ -157,7 +158,7 @@ impl Departures {
                 Some((later, _)) if later >= boot => {}
                 Some((earlier, _)) => {
                     let earlier = Occupant { boot: *earlier, ..occupant };
-                    let text = format!(
+                    let text = text!(
                         "{name} replaced {occupant:?} of {service:?} by {earlier:?}, which had started before it"
                     );
                     findings.broken(REASON, text);
@@ -195,7 +196,7 @@ impl Departures {
             && !self.left(world, sent).is_zero()
             && (self.shared || promise.by == registry && account.started() <= sent)
         {
-            let text = format!(
+            let text = text!(
                 "{name} expired {occupant:?} {} before the end of the lease that {} had confirmed",
                 self.left(world, sent),
                 world.info(promise.by).name
@@ -208,7 +209,7 @@ impl Departures {
         }
         // With a log, a renewal counts only once it is confirmed.
         if let Some(silence) = account.silence(occupant).filter(|silence| !self.shared && *silence <= lease) {
-            let text = format!("{name} removed {occupant:?} {silence} after it had heard of it; leases last {lease}");
+            let text = text!("{name} removed {occupant:?} {silence} after it had heard of it; leases last {lease}");
             findings.broken(REASON, text);
         }
     }

@@ -14,8 +14,9 @@ use crate::registry::server::{Received, Server};
 use crate::registry::words::{listed, place};
 use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::collections::VecDeque;
 
 pub(super) const FOLLOW: &str = "lists-follow-the-history";
@@ -148,7 +149,7 @@ impl Histories {
             past.departed.insert(occupant);
             if past.lists.iter().any(|((_, address), (boot, _))| (*address, *boot) == (occupant.address, occupant.boot))
             {
-                findings.broken(DEPARTED, format!("{name} lists {occupant:?}, which has just deregistered"));
+                findings.broken(DEPARTED, text!("{name} lists {occupant:?}, which has just deregistered"));
             }
         }
     }
@@ -177,17 +178,14 @@ impl Histories {
         let name = &world.info(node).name;
         if before.0 != now.0 {
             if past.revision < mark.revision {
-                let text = format!("{name} has a list as of {}, but this revision never existed", place(mark));
+                let text = text!("{name} has a list as of {}, but this revision never existed", place(mark));
                 return findings.broken(FOLLOW, text);
             }
             let list: List = client.cache().list().collect();
             if let Some(expected) = past.list(client.service(), mark.revision).filter(|expected| *expected != list) {
                 let differs = difference(&list, &expected);
-                let text = format!(
-                    "{name} {differs} in its list as of {}: the registry had {}",
-                    place(mark),
-                    listed(&expected)
-                );
+                let text =
+                    text!("{name} {differs} in its list as of {}: the registry had {}", place(mark), listed(&expected));
                 return findings.broken(FOLLOW, text);
             }
         }
@@ -197,7 +195,7 @@ impl Histories {
             && world.now().since(replaced) > world.on_slowest_clock(self.stale_after)
             && !self.may_trust_a_copy(world, node)
         {
-            let text = format!(
+            let text = text!(
                 "{name} picked {occupant:?} from a list that the registry replaced {} ago, without marking the list as outdated",
                 world.now().since(replaced)
             );
@@ -214,15 +212,15 @@ impl Histories {
 }
 
 /// In what a client's list differs from what it should be, as the middle of a sentence.
-fn difference(own: &[(Occupant, bool)], expected: &[(Occupant, bool)]) -> String {
+fn difference(own: &[(Occupant, bool)], expected: &[(Occupant, bool)]) -> Text {
     let beside = |one: &[(Occupant, bool)], other: &[(Occupant, bool)]| -> Vec<(Occupant, bool)> {
         one.iter().filter(|(occupant, _)| other.iter().all(|(listed, _)| listed != occupant)).copied().collect()
     };
     let (more, less) = (beside(own, expected), beside(expected, own));
-    let more = (!more.is_empty()).then(|| format!("has {} too many", listed(&more)));
-    let less = (!less.is_empty()).then(|| format!("lacks {}", listed(&less)));
-    let parts: Vec<String> = less.into_iter().chain(more).collect();
-    if parts.is_empty() { "does not know who is ready".to_owned() } else { parts.join(" and ") }
+    let more = (!more.is_empty()).then(|| text!("has {} too many", listed(&more)));
+    let less = (!less.is_empty()).then(|| text!("lacks {}", listed(&less)));
+    let parts: Vec<Text> = less.into_iter().chain(more).collect();
+    if parts.is_empty() { text!("does not know who is ready") } else { Text::join(parts, " and ") }
 }
 
 impl Past {
@@ -242,7 +240,7 @@ impl Past {
     fn look_at_return(&mut self, name: &str, event: &Event, shared: bool, findings: &mut Findings) {
         match event.change {
             Change::Put { occupant, .. } if self.departed.contains(&occupant) => {
-                let text = format!("{name} lists {occupant:?} of {:?}, which has deregistered", event.service);
+                let text = text!("{name} lists {occupant:?} of {:?}, which has deregistered", event.service);
                 findings.broken(DEPARTED, text);
             }
             Change::Remove { occupant, expired: false } if shared => {
@@ -255,8 +253,7 @@ impl Past {
     /// The changes that a registry tells must lead to its list: watchers have nothing else.
     fn compare(&mut self, name: &str, mark: Mark, lists: Lists, findings: &mut Findings) {
         if self.lists != lists {
-            let text =
-                format!("the changes that {name} tells up to {} do not lead to the list that it has", place(mark));
+            let text = text!("the changes that {name} tells up to {} do not lead to the list that it has", place(mark));
             findings.broken(FOLLOW, text);
             self.lists = lists;
         }

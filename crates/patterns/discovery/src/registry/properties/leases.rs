@@ -13,6 +13,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Share, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const BOUND: &str = "no-lease-outlives-its-bound";
 const MASS: &str = "mass-expiry-is-refused";
@@ -142,19 +143,18 @@ impl Bounds {
         let share = |amount: u64| (u128::from(amount) * u128::from(threshold.as_ppm()) / 1_000_000) as u64;
         let cap = of - share(of as u64) as usize;
         if expired > cap {
-            findings
-                .broken(MASS, format!("{name} expired {expired} of {of} instances in one sweep; the limit is {cap}"));
+            findings.broken(MASS, text!("{name} expired {expired} of {of} instances in one sweep; the limit is {cap}"));
         }
         let expected = of as u64 * period.as_nanos() / renew_every.as_nanos();
         let doubts = match account.renewals_before(period).ok()? {
-            None => format!("in the first {period} after its start, when it did not know how many renew"),
+            None => text!("in the first {period} after its start, when it did not know how many renew"),
             Some(came) if came <= share(expected) => {
-                format!("after {period} with {came} renewals; it should have expected {expected}")
+                text!("after {period} with {came} renewals; it should have expected {expected}")
             }
             Some(_) => return Some(cap),
         };
         if expired > 0 {
-            findings.broken(MASS, format!("{name} expired {expired} of {of} instances {doubts}"));
+            findings.broken(MASS, text!("{name} expired {expired} of {of} instances {doubts}"));
         }
         Some(0)
     }
@@ -196,7 +196,7 @@ impl Bounds {
                 (true, None) => return,
             };
             if end < known {
-                let text = format!(
+                let text = text!(
                     "{name} lists {occupant:?} of {service:?}, whose last renewal was at {heard}, {} ago",
                     now.since(heard)
                 );

@@ -9,9 +9,10 @@ use crate::registry::layout::Layout;
 use crate::registry::message::Msg;
 use crate::registry::server::Server;
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::Action;
+use faultlab_core::text;
 
 /// How often losses are counted.
 const SECOND: Span = Span::from_secs(1);
@@ -96,10 +97,10 @@ fn timetable(world: &World<Msg>) -> Vec<(Time, Time)> {
 }
 
 /// The nodes of the core that wait for a leader or for a registry, and what each waits for.
-pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
     let servers = || core.iter().filter_map(|node| Some((*node, world.actor::<Server>(*node)?)));
     let led = servers().next().is_none() || servers().any(|(_, server)| server.core().is_none_or(|core| core.leads()));
-    let leaderless = servers().filter(|_| !led).map(|(node, _)| (node, "waits for a leader".to_owned()));
+    let leaderless = servers().filter(|_| !led).map(|(node, _)| (node, text!("waits for a leader")));
     let unlisted = core.iter().filter_map(|node| {
         let instance = world.actor::<Instance>(*node)?;
         let waits = match instance.phase() {
@@ -107,7 +108,7 @@ pub(crate) fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Str
             Phase::Leaving => "waits to say goodbye",
             _ => return None,
         };
-        Some((*node, waits.to_owned()))
+        Some((*node, waits.into()))
     });
     leaderless.chain(unlisted).collect()
 }

@@ -14,6 +14,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use std::collections::VecDeque;
 
 const AT_ONCE: &str = "news-come-at-once";
@@ -103,7 +104,7 @@ impl News {
                 let begins_again = self.watched.get(&node).is_some_and(|(_, began)| *began > at);
                 if !begins_again && own.is_some_and(|own| own.revision < mark.revision) {
                     let (name, late) = (&world.info(node).name, world.now().since(at));
-                    let text = format!("{name} does not know a change of {service:?} that was made {late} ago");
+                    let text = text!("{name} does not know a change of {service:?} that was made {late} ago");
                     return findings.broken(AT_ONCE, text);
                 }
             }

@@ -10,6 +10,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const FORWARD: &str = "records-never-go-back";
 const ANSWERS: &str = "records-keep-their-answers";
@@ -53,8 +54,7 @@ impl Records {
         for (record, version) in &zone.records {
             let before = self.follows.insert(*record, *version).unwrap_or_default();
             if self.compares && before > *version {
-                let text =
-                    format!("record {record} follows plan {version:?}, after it had already followed {before:?}");
+                let text = text!("record {record} follows plan {version:?}, after it had already followed {before:?}");
                 findings.broken(FORWARD, text);
             }
             if zone.answer(*record).is_some_and(|list| !list.is_empty()) {
@@ -72,7 +72,7 @@ impl Records {
         };
         if let Some(living) = self.layout.instances().find(lives) {
             let living = &world.info(living).name;
-            let text = format!(
+            let text = text!(
                 "record {record} has been empty since plan {version:?} was deleted, although {living} is running"
             );
             findings.broken(ANSWERS, text);

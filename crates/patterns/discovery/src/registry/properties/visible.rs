@@ -16,6 +16,7 @@ use faultlab_check::{Findings, Kind, Property};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const VISIBLE: &str = "the-new-become-visible";
 
@@ -119,14 +120,13 @@ impl Arrivals {
             match too_many {
                 true => {
                     let text =
-                        format!("{name} still knows {occupant:?}, although no registry has listed it for {wrong_for}");
+                        text!("{name} still knows {occupant:?}, although no registry has listed it for {wrong_for}");
                     findings.broken(FOLLOW, text);
                 }
                 false => {
                     let verb = if is_registry { "list" } else { "know" };
-                    let text = format!(
-                        "{name} does not {verb} {occupant:?}, which has been running for more than {wrong_for}"
-                    );
+                    let text =
+                        text!("{name} does not {verb} {occupant:?}, which has been running for more than {wrong_for}");
                     findings.broken(VISIBLE, text);
                 }
             }

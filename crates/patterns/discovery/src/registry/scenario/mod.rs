@@ -28,7 +28,7 @@ use faultlab_check::Monitor;
 use faultlab_consensus::raft::properties::Safety;
 use faultlab_consensus::raft::watch::Watch;
 use faultlab_core::engine::random::Stream;
-use faultlab_core::engine::{NodeId, Share};
+use faultlab_core::engine::{NodeId, Share, Text};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::drawing::Drawing;
@@ -140,7 +140,7 @@ impl Pattern for Registry {
         }
     }
 
-    fn unsettled(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, String)> {
+    fn unsettled_texts(world: &World<Msg>, core: &[NodeId]) -> Vec<(NodeId, Text)> {
         liveness::unsettled(world, core)
     }
 

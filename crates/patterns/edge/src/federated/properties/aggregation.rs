@@ -6,9 +6,10 @@ use crate::federated::config::{Rule, Secure};
 use crate::federated::message::{Checkpoint, Job, Msg};
 use crate::federated::{Federation, masks};
 use faultlab_check::{Findings, Monitor, Property};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::kit::Fixed;
 
 const AGGREGATE: Property = Property::always(
@@ -60,15 +61,15 @@ impl Aggregation {
     }
 
     /// The error says why the update must not count in this round.
-    fn vote(&mut self, client: NodeId, job: Job, round: u64) -> Result<Vote, String> {
+    fn vote(&mut self, client: NodeId, job: Job, round: u64) -> Result<Vote, Text> {
         let config = &self.federation.config;
         let staleness = round.saturating_sub(job.round);
         if staleness > self.max_staleness() {
-            return Err(format!("an update of c{} from round {}", client.0, job.round));
+            return Err(text!("an update of c{} from round {}", client.0, job.round));
         }
-        let change = self.computed.get(&(job, client)).ok_or(format!("an update that c{} never computed", client.0))?;
+        let change = self.computed.get(&(job, client)).ok_or(text!("an update that c{} never computed", client.0))?;
         if !self.counted.insert((job, client)) {
-            return Err(format!("an update of c{} that was counted before", client.0));
+            return Err(text!("an update of c{} that was counted before", client.0));
         }
         let clip = if config.secure == Secure::Off { f64::INFINITY } else { config.clip.get() };
         let discount = libm::pow(1.0 + staleness as f64, config.staleness_discount.get());
@@ -120,11 +121,11 @@ impl Aggregation {
         let votes: Result<Vec<_>, _> = after.used.iter().map(|(client, job)| self.vote(*client, *job, round)).collect();
         let votes = match votes {
             Ok(votes) => votes,
-            Err(what) => return findings.violated(&AGGREGATE, format!("round {round} counts {what}")),
+            Err(what) => return findings.violated(&AGGREGATE, text!("round {round} counts {what}")),
         };
         let config = &self.federation.config;
         if votes.len() < config.buffer.unwrap_or(config.min_updates) as usize {
-            findings.violated(&AGGREGATE, format!("round {round} makes a model of only {} updates", votes.len()));
+            findings.violated(&AGGREGATE, text!("round {round} makes a model of only {} updates", votes.len()));
         }
         let liars = votes.iter().filter(|vote| !vote.is_honest).count();
         let tolerated = config.tolerated(votes.len());
@@ -143,9 +144,9 @@ impl Aggregation {
                 continue;
             }
             let slack = rounding + 1e-9 * (1.0 + size);
-            let what = |digits: usize| format!("round {round} changes weight {weight} by {step:.digits$}");
+            let what = |digits: usize| text!("round {round} changes weight {weight} by {}", format!("{step:.digits$}"));
             if !self.is_aggregate(&votes, weight, step, slack) {
-                let what = format!("{}, which is not the aggregate of its {} updates", what(4), votes.len());
+                let what = text!("{}, which is not the aggregate of its {} updates", what(4), votes.len());
                 findings.violated(&AGGREGATE, what);
             }
             let honest = || votes.iter().filter(|vote| vote.is_honest).map(|vote| vote.change[weight]);
@@ -160,8 +161,8 @@ impl Aggregation {
                 // Enough digits to show that the step lies outside.
                 let gap = (low - step).max(step - high);
                 let digits = (4..12).find(|digits| gap * 10_u64.pow(*digits) as f64 >= 2.0).unwrap_or(12) as usize;
-                let what =
-                    format!("{}, but the honest clients ask for {low:.digits$} to {high:.digits$}", what(digits));
+                let [low, high] = [low, high].map(|change| format!("{change:.digits$}"));
+                let what = text!("{}, but the honest clients ask for {low} to {high}", what(digits));
                 findings.violated(&OUTVOTED, what);
             }
         }

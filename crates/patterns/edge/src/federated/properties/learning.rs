@@ -7,6 +7,7 @@ use crate::federated::message::{Msg, SERVER};
 use faultlab_check::{Findings, Monitor, Property, Remark};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::kit::Fixed;
 
 const STABLE: Property = Property::always(
@@ -64,11 +65,11 @@ impl Monitor<Msg> for Learning {
         self.trained_at = world.now();
         let score = self.federation.task.evaluate(&after.model);
         if !after.model.is_finite() || !score.loss.is_finite() {
-            findings.violated(&STABLE, format!("round {} makes a model that is not finite", before.round));
+            findings.violated(&STABLE, text!("round {} makes a model that is not finite", before.round));
         } else if score.loss > 20.0 * self.untrained_loss {
             let (round, untrained) = (before.round, self.untrained_loss);
             let what =
-                format!("round {round} brings the test loss to {:.2e}; untrained it was {untrained:.2}", score.loss);
+                text!("round {round} brings the test loss to {:.2e}; untrained it was {untrained:.2}", score.loss);
             findings.violated(&STABLE, what);
         }
         if score.right * 1_000_000 >= score.tested * u64::from(self.federation.config.target.as_ppm()) {

@@ -7,6 +7,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const PRIVATE: Property = Property::always(
     "no-client-is-unmasked",
@@ -29,8 +30,7 @@ impl Privacy {
     fn check(&self, job: Job, client: NodeId, findings: &mut Findings) {
         let knows = |secret| self.holders.get(&(job, secret)).is_some_and(|holders| holders.len() >= self.threshold);
         if knows(Secret::Key(client)) && knows(Secret::Seed(client)) && self.masked.contains(&(job, client)) {
-            let what =
-                format!("in round {} the server has the update, the key and the seed of c{}", job.round, client.0);
+            let what = text!("in round {} the server has the update, the key and the seed of c{}", job.round, client.0);
             findings.violated(&PRIVATE, what);
         }
     }

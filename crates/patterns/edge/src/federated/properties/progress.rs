@@ -9,6 +9,7 @@ use faultlab_core::actor::{Effect, Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::kit::Fixed;
 
 const ROUNDS_END: Property = Property::always(
@@ -64,10 +65,10 @@ impl Progress {
         let idle = world.now().since(begun.max(healthy).max(self.trained_at));
         if config.buffer.is_none() && lasted > bound(config.deadline) {
             let what =
-                format!("round {round} has lasted {lasted} without a fault, and its deadline is {}", config.deadline);
+                text!("round {round} has lasted {lasted} without a fault, and its deadline is {}", config.deadline);
             findings.violated(&ROUNDS_END, what);
         } else if self.training.is_empty() && idle > bound(config.retry.times(2)) && self.is_attainable(world) {
-            findings.violated(&ROUNDS_END, format!("round {round} is open, but no client has trained for {idle}"));
+            findings.violated(&ROUNDS_END, text!("round {round} is open, but no client has trained for {idle}"));
         }
     }
 
@@ -85,7 +86,7 @@ impl Progress {
             && exchange.effects.iter().any(is_late)
         {
             let what =
-                format!("c{} was asked in round {} and answers in it, but is rejected as late", from.0, self.round.0);
+                text!("c{} was asked in round {} and answers in it, but is rejected as late", from.0, self.round.0);
             findings.violated(&CATCH_UP, what);
         }
     }

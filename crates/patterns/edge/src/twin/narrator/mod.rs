@@ -13,6 +13,7 @@ use faultlab_core::actor::{Actor, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 use setpoints::Setpoints;
@@ -75,19 +76,19 @@ impl Links {
         let is_first = self.0.insert(node, is_connected).is_none();
         let waiting = world.node(node).disk().store.waiting();
         match exchange.input {
-            _ if is_first => step.routine(format!("The {node} connects to the broker.")),
+            _ if is_first => step.routine(text!("The {node} connects to the broker.")),
             _ if is_connected && waiting > 1 => {
-                step.key(format!("The {node} is connected again, and has {waiting} readings to send."))
+                step.key(text!("The {node} is connected again, and has {waiting} readings to send."))
             }
-            _ if is_connected => step.key(format!("The {node} is connected to the broker again.")),
-            Input::Start => step.key(format!("The {node} restarts, and is offline until it has a new connection.")),
-            Input::Timer(_) if has_drifted(world, node) => step.key(format!(
+            _ if is_connected => step.key(text!("The {node} is connected to the broker again.")),
+            Input::Start => step.key(text!("The {node} restarts, and is offline until it has a new connection.")),
+            Input::Timer(_) if has_drifted(world, node) => step.key(text!(
                 "By its own clock, the {node} has heard nothing from the broker for too long. It is offline."
             )),
             Input::Timer(_) => {
-                step.key(format!("The {node} has heard nothing from the broker for too long, and is offline."))
+                step.key(text!("The {node} has heard nothing from the broker for too long, and is offline."))
             }
-            _ => step.key(format!("The broker no longer knows the connection of the {node}, which is now offline.")),
+            _ => step.key(text!("The broker no longer knows the connection of the {node}, which is now offline.")),
         }
         true
     }
@@ -132,7 +133,7 @@ impl Losses {
                 true => "The gateway has lost data in a crash, and readings that were already stored are gone. No node has a copy of them.",
                 false => "The broker has crashed, and readings that were already stored are gone. No node has a copy of them.",
             });
-            step.show(LOST, "after a crash", vec![Cell::new(format!("{} lost", self.missing - at_broker), Ink::Wrong)]);
+            step.show(LOST, "after a crash", vec![Cell::new(text!("{} lost", self.missing - at_broker), Ink::Wrong)]);
         }
         if std::mem::replace(&mut self.repeats, self.readings.duplicates()) < self.repeats && self.qos == 2 {
             step.harm("The twin gets the same reading twice, although QoS 2 promises to deliver it exactly once.");
@@ -144,7 +145,7 @@ impl Losses {
         if std::mem::replace(&mut drops.count, count) == count {
             return;
         }
-        step.show(LOST, &node.to_string(), vec![Cell::new(format!("{count} dropped"), Ink::Wrong)]);
+        step.show(LOST, node.to_string(), vec![Cell::new(text!("{count} dropped"), Ink::Wrong)]);
         if !std::mem::replace(&mut drops.is_told, true) {
             step.harm(match (node, self.qos) {
                 (GATEWAY, 0) => "The gateway is offline, and drops readings: with QoS 0 it stores none.",
@@ -190,7 +191,7 @@ impl Gaps {
             return;
         }
         self.unexplained.count = lost;
-        step.show(LOST, "on the way", vec![Cell::new(format!("{lost} lost"), Ink::Wrong)]);
+        step.show(LOST, "on the way", vec![Cell::new(text!("{lost} lost"), Ink::Wrong)]);
         if !std::mem::replace(&mut self.unexplained.is_told, true) {
             step.harm("Earlier readings were lost on their way to the twin. With QoS 0, no node sends them again.");
         }
@@ -214,7 +215,7 @@ impl Freshness {
             // Noise alone leaves the band now and then, but hardly by so much.
             if !self.is_wrong && error > (2.0 * comparison.band).max(2.0) {
                 self.is_wrong = true;
-                step.key(format!(
+                step.key(text!(
                     "The twin believes that it is {mean:.1} degrees at {device}. In truth it is {truth:.1}."
                 ));
             }
@@ -226,11 +227,11 @@ impl Freshness {
         let age = Span::from_secs(seconds);
         if !self.is_late && seconds >= LATE_SECONDS {
             self.is_late = true;
-            step.key(format!("The twin gets a reading of {device} that is already {age} old."));
+            step.key(text!("The twin gets a reading of {device} that is already {age} old."));
         } else if self.is_late && seconds == 0 {
             self.is_late = false;
-            step.key(format!("The twin has a fresh reading of {device} again."));
+            step.key(text!("The twin has a fresh reading of {device} again."));
         }
-        step.trouble(SHADOW, self.is_late.then(|| format!("{age} behind")).as_deref());
+        step.trouble(SHADOW, self.is_late.then(|| text!("{age} behind")));
     }
 }

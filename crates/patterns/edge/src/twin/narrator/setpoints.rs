@@ -8,6 +8,7 @@ use faultlab_core::actor::{Actor, Input, OpId};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::finished_exchange;
 
@@ -37,7 +38,7 @@ impl Setpoints {
                             let (device, degrees) = (node_of(device), desired.setpoint);
                             tell(
                                 step,
-                                format!(
+                                text!(
                                     "The app asks for {degrees} degrees at {device}, and the cloud stores this request."
                                 ),
                             );
@@ -45,7 +46,7 @@ impl Setpoints {
                     }
                     Write::State(state, None) => {
                         self.turned.insert(node, (world.now(), state.setpoint));
-                        tell(step, format!("A person sets {node} to {} degrees by hand.", state.setpoint));
+                        tell(step, text!("A person sets {node} to {} degrees by hand.", state.setpoint));
                     }
                     Write::State(state, Some(op)) => self.tell_command(node, state.setpoint, op, step),
                     _ => {}
@@ -59,7 +60,7 @@ impl Setpoints {
                 if exchange.has_counted(UNSAFE_COMMANDS) =>
             {
                 let device = node_of(device);
-                step.key(format!("The cloud refuses {degrees} degrees at {device}, because the twin predicts that it could get too hot."));
+                step.key(text!("The cloud refuses {degrees} degrees at {device}, because the twin predicts that it could get too hot."));
             }
             _ => {}
         }
@@ -69,18 +70,18 @@ impl Setpoints {
         let Some((before, last_op)) = self.shadows.insert(device, (document, op)) else { return };
         let device = node_of(device);
         if before.reported.zip(document.reported).is_some_and(|(before, now)| now.revision < before.revision) {
-            step.harm(format!("The cloud replaces a newer report of {device} with an older one."));
+            step.harm(text!("The cloud replaces a newer report of {device} with an older one."));
         }
         // Only a report changes a shadow without a request of the app.
         if let Some(desired) = before.delta().filter(|_| op == last_op && document.desired.is_none()) {
-            step.key(format!("The cloud cancels the request for {} degrees, because the app did not know that {device} was set by hand.", desired.setpoint));
+            step.key(text!("The cloud cancels the request for {} degrees, because the app did not know that {device} was set by hand.", desired.setpoint));
         }
     }
 
     fn tell_command(&self, node: NodeId, degrees: i32, op: OpId, step: &mut Step) {
         match self.desired_at.get(&op).zip(self.turned.get(&node)) {
-            Some((desired, (turned, by_hand))) if desired < turned => step.harm(format!("{node} obeys an old request for {degrees} degrees, and undoes the {by_hand} degrees that a person chose later.")),
-            _ => step.routine(format!("{node} takes the {degrees} degrees that the app asked for.")),
+            Some((desired, (turned, by_hand))) if desired < turned => step.harm(text!("{node} obeys an old request for {degrees} degrees, and undoes the {by_hand} degrees that a person chose later.")),
+            _ => step.routine(text!("{node} takes the {degrees} degrees that the app asked for.")),
         }
     }
 
@@ -92,7 +93,7 @@ impl Setpoints {
                 && is_quiescent(*device, world) == Some(true)
                 && self.stuck.insert(desired.op)
             {
-                step.harm(format!("The app has asked for {} degrees, but {node} stays at {actual}. All are connected, and no node does anything about it.", desired.setpoint));
+                step.harm(text!("The app has asked for {} degrees, but {node} stays at {actual}. All are connected, and no node does anything about it.", desired.setpoint));
             }
         }
     }

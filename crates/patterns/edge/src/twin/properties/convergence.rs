@@ -9,6 +9,7 @@ use faultlab_check::{Findings, Interest, Memory, Monitor, Property};
 use faultlab_core::actor::OpId;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const AGREE: Property = Property::always(
     "device-and-shadow-agree",
@@ -97,15 +98,15 @@ impl Convergence {
             return;
         }
         let difference = || {
-            let shadow = wanted.map_or("does not report it".into(), |wanted| format!("desires {wanted}"));
-            format!("d{device} has the setpoint {}, and its shadow {shadow}", state.setpoint)
+            let shadow = wanted.map_or("does not report it".into(), |wanted| text!("desires {wanted}"));
+            text!("d{device} has the setpoint {}, and its shadow {shadow}", state.setpoint)
         };
         if is_quiescent(device, world) == Some(true) {
-            findings.violated(&AGREE, format!("{}, but no node is doing anything about it", difference()));
+            findings.violated(&AGREE, text!("{}, but no node is doing anything about it", difference()));
         }
         if let Some(waited) = self.overdue(self.devices[device as usize - 1].1, world) {
             self.has_judged = true;
-            findings.violated(&CONVERGE, format!("after {waited} without a fault, {}", difference()));
+            findings.violated(&CONVERGE, text!("after {waited} without a fault, {}", difference()));
         }
     }
 }
@@ -146,7 +147,7 @@ impl Monitor<Msg> for Convergence {
             self.flow = (delivered, world.now());
         } else if let Some(waited) = self.overdue(self.flow.1, world) {
             findings
-                .violated(&DRAIN, format!("{waiting} readings wait, and none has arrived in {waited} without a fault"));
+                .violated(&DRAIN, text!("{waiting} readings wait, and none has arrived in {waited} without a fault"));
         }
     }
 

@@ -9,6 +9,7 @@ use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Span, Time, printable};
 use faultlab_core::sim::World;
 use faultlab_core::sim::fault::Action;
+use faultlab_core::text;
 
 const ARRIVE: Property = Property::always(
     "acknowledged-readings-arrive",
@@ -93,8 +94,8 @@ impl Readings {
         let dropped = world.stats().note(DROPPED_AT_BROKER.name);
         if missing > dropped {
             let what = match world.rollbacks(GATEWAY) {
-                0 => format!("{missing} acknowledged readings are gone, and the broker counted {dropped} as dropped"),
-                _ => format!("{missing} readings are gone that the gateway had stored, and it has lost writes"),
+                0 => text!("{missing} acknowledged readings are gone, and the broker counted {dropped} as dropped"),
+                _ => text!("{missing} readings are gone that the gateway had stored, and it has lost writes"),
             };
             findings.violated(&ARRIVE, what);
         }
@@ -132,7 +133,7 @@ impl Monitor<Msg> for Readings {
             if !self.delivered.insert(reading.id()) {
                 self.duplicates += 1;
                 if self.qos == 2 {
-                    let what = format!("the twin got the reading of d{} at {} twice", reading.device, reading.taken);
+                    let what = text!("the twin got the reading of d{} at {} twice", reading.device, reading.taken);
                     findings.violated(&AT_MOST_ONCE, what);
                 }
             }

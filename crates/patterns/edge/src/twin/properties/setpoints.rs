@@ -6,6 +6,7 @@ use faultlab_core::actor::OpId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const MONOTONIC: Property = Property::always(
     "reported-state-never-goes-back",
@@ -57,7 +58,7 @@ impl Setpoints {
                 let before = self.reported.insert(*device, revision).flatten();
                 self.has_replaced_report |= before.zip(revision).is_some_and(|(before, now)| before != now);
                 if let Some((before, now)) = before.zip(revision).filter(|(before, now)| now < before) {
-                    let what = format!("the shadow of d{device} went from revision {before} back to {now}");
+                    let what = text!("the shadow of d{device} went from revision {before} back to {now}");
                     findings.violated(&MONOTONIC, what);
                 }
                 if let Some(desired) = document.desired {
@@ -74,7 +75,7 @@ impl Setpoints {
                 if let Some((desired, turned)) = times.filter(|(desired, turned)| desired < turned) {
                     self.overridden += 1;
                     let (name, setpoint) = (&world.info(node).name, state.setpoint);
-                    let what = format!(
+                    let what = text!(
                         "{name} was set by hand at {turned}, and now takes the setpoint {setpoint}, which was desired at {desired}"
                     );
                     findings.violated(&HAND, what);

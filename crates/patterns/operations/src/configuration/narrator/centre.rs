@@ -10,6 +10,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -59,7 +60,7 @@ impl Centre {
                 self.requests.insert((from, number), change);
             }
             _ if !exchange.has_counted(WITHDRAWN) => {}
-            Input::Message { from, .. } => step.key(format!("{from} reports that the new revision does not work.")),
+            Input::Message { from, .. } => step.key(text!("{from} reports that the new revision does not work.")),
             _ => step.key("Not all instances of the stage have reported in time that they are well."),
         }
     }
@@ -71,22 +72,22 @@ impl Centre {
                 self.mark = Some((release.version, *stage));
                 if *stage < config.last_stage() {
                     let (count, all) = (config.members(*stage).count(), config.instances);
-                    step.key(format!("The first stage of the rollout reaches {count} of {all} instances."));
+                    step.key(text!("The first stage of the rollout reaches {count} of {all} instances."));
                 }
             }
             Write::Stage(version, stage) => {
                 self.mark = Some((*version, *stage));
                 let (revision, count, all) = (version.revision, config.members(*stage).count(), config.instances);
-                step.key(format!("Revision {revision} passes stage {stage}, and goes to {count} of {all} instances."));
+                step.key(text!("Revision {revision} passes stage {stage}, and goes to {count} of {all} instances."));
             }
             Write::Refuse(operator, number) => step.key(match self.requests.get(&(*operator, *number)) {
                 Some(Change::Rollback) => {
-                    format!("The centre refuses the rollback by {operator}: it has no earlier revision.")
+                    text!("The centre refuses the rollback by {operator}: it has no earlier revision.")
                 }
                 _ if self.mark.is_some_and(|(_, stage)| stage < config.last_stage()) => {
-                    format!("The centre refuses the change by {operator}, because a rollout is under way.")
+                    text!("The centre refuses the change by {operator}, because a rollout is under way.")
                 }
-                _ => format!("The centre refuses the change by {operator}, because a value cannot be read."),
+                _ => text!("The centre refuses the change by {operator}, because a value cannot be read."),
             }),
             Write::Start | Write::File(_) => {}
         }
@@ -95,26 +96,26 @@ impl Centre {
     fn tell_release(&self, release: &Release, by: Option<(NodeId, u64)>, step: &mut Step) {
         let new = release.version.revision;
         if self.mark.is_none() && self.releases.len() > 1 {
-            return step.key(format!("The centre has lost its revisions, and starts again with revision {new}."));
+            return step.key(text!("The centre has lost its revisions, and starts again with revision {new}."));
         }
-        let Some((old, _)) = self.mark else { return step.routine(format!("The centre starts with revision {new}.")) };
+        let Some((old, _)) = self.mark else { return step.routine(text!("The centre starts with revision {new}.")) };
         let old = old.revision;
         let Some(request @ (operator, _)) = by else {
-            step.key(format!(
+            step.key(text!(
                 "The centre withdraws revision {old}, and releases the settings before it as revision {new}."
             ));
             return tell_relapse(release, step);
         };
         step.key(match (self.requests.get(&request), release.quality()) {
             (Some(Change::Rollback), _) => {
-                format!("{operator} rolls revision {old} back. The centre releases the settings before it as revision {new}.")
+                text!("{operator} rolls revision {old} back. The centre releases the settings before it as revision {new}.")
             }
             (Some(Change::Restore), _) => {
-                format!("{operator} restores the centre from a backup. A new history begins, with revision {new}.")
+                text!("{operator} restores the centre from a backup. A new history begins, with revision {new}.")
             }
-            (_, Quality::Good) => format!("{operator} publishes revision {new}."),
-            (_, Quality::Harmful) => format!("{operator} publishes revision {new}. It looks valid, but has a bad value."),
-            (_, Quality::Malformed) => format!("{operator} publishes revision {new}, with a value that cannot be read."),
+            (_, Quality::Good) => text!("{operator} publishes revision {new}."),
+            (_, Quality::Harmful) => text!("{operator} publishes revision {new}. It looks valid, but has a bad value."),
+            (_, Quality::Malformed) => text!("{operator} publishes revision {new}, with a value that cannot be read."),
         });
         if matches!(self.requests.get(&request), Some(Change::Rollback | Change::Restore)) {
             tell_relapse(release, step);
@@ -132,7 +133,7 @@ impl Centre {
         let mut behind = world.running::<Instance>().filter(|(_, instance)| instance.newest() != latest);
         if let Some((node, old)) = behind.find_map(|(node, instance)| Some((node, instance.running()?.version))) {
             let (old, new) = (old.revision, latest.revision);
-            step.key(format!(
+            step.key(text!(
                 "Revision {new} was released to all more than {wait} ago, but {node} still runs revision {old}."
             ));
         }
@@ -144,8 +145,8 @@ fn tell_relapse(release: &Release, step: &mut Step) {
     let revision = release.version.revision;
     match release.quality() {
         Quality::Good => {}
-        Quality::Harmful => step.key(format!("Revision {revision} brings a bad value back.")),
-        Quality::Malformed => step.key(format!("Revision {revision} brings back a value that cannot be read.")),
+        Quality::Harmful => step.key(text!("Revision {revision} brings a bad value back.")),
+        Quality::Malformed => step.key(text!("Revision {revision} brings back a value that cannot be read.")),
     }
 }
 
@@ -160,7 +161,7 @@ fn show(book: Option<&Book>, config: &Config, step: &mut Step) {
         }
         let count = config.members(book.stage()).count();
         rollout.push(match book.stage() < config.last_stage() {
-            true => Cell::new(format!("{count} of {} instances", config.instances), Ink::Pending),
+            true => Cell::new(text!("{count} of {} instances", config.instances), Ink::Pending),
             false => Cell::new("all instances", Ink::Plain),
         });
     }

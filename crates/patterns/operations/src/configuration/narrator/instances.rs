@@ -10,6 +10,7 @@ use crate::configuration::release::{Quality, Release, Version};
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -104,20 +105,20 @@ impl Instances {
     pub(super) fn tell_reused_number(&self, latest: Option<Version>, step: &mut Step) {
         let orphan = self.groups.get(&(latest, Health::Orphaned)).and_then(|group| group.iter().next());
         if let Some((node, Version { revision, .. })) = orphan.zip(latest) {
-            step.harm(format!("{node} still runs the revision {revision} that the centre has lost. The new one has the same number, so {node} does not take it."));
+            step.harm(text!("{node} still runs the revision {revision} that the centre has lost. The new one has the same number, so {node} does not take it."));
         }
     }
 
     fn tell_file(&mut self, node: NodeId, world: &World<Msg>, step: &mut Step) {
         if finished_exchange(world).is_some_and(|(actor, exchange)| actor == node && exchange.has_counted(FROM_FILE)) {
-            step.key(format!("{node} gets no settings from the centre, and falls back on those in its file."));
+            step.key(text!("{node} gets no settings from the centre, and falls back on those in its file."));
         }
         for write in world.became_confirmed(node) {
             if let Write::File(file) = write
                 && file.quality() == Quality::Malformed
                 && self.bad_file.replace(file.version) != Some(file.version)
             {
-                step.harm(format!("{node} overwrites its file with settings that cannot be read."));
+                step.harm(text!("{node} overwrites its file with settings that cannot be read."));
             }
         }
     }
@@ -131,35 +132,35 @@ impl Instances {
         let newest = instance.newest().revision;
         let (size, all) = (self.size(new), self.states.len());
         if new.0.is_some() && new.0 < old.0 {
-            step.harm(format!("{node} goes back from revision {from} to the older revision {to}."));
+            step.harm(text!("{node} goes back from revision {from} to the older revision {to}."));
         }
         match new.1 {
-            Health::Stopped if size == 1 => step.harm(format!("The bad value in revision {to} stops {node}.")),
-            Health::Stopped if size == all => step.harm(format!("Revision {to} has stopped all {all} instances.")),
-            Health::Blank if old.0.is_some() => step.harm(format!("{node} drops its settings, and is out of service.")),
+            Health::Stopped if size == 1 => step.harm(text!("The bad value in revision {to} stops {node}.")),
+            Health::Stopped if size == all => step.harm(text!("Revision {to} has stopped all {all} instances.")),
+            Health::Blank if old.0.is_some() => step.harm(text!("{node} drops its settings, and is out of service.")),
             Health::Blank if size == 1 && newest > 0 => {
-                step.harm(format!("{node} cannot read revision {newest} and has no other, so it is out of service."));
+                step.harm(text!("{node} cannot read revision {newest} and has no other, so it is out of service."));
             }
             Health::Blank if size == 1 => {
-                step.harm(format!("{node} gets no settings from the centre and has no file, so it is out of service."));
+                step.harm(text!("{node} gets no settings from the centre and has no file, so it is out of service."));
             }
-            Health::Blank if size == all => step.harm(format!("All {all} instances are without settings.")),
+            Health::Blank if size == all => step.harm(text!("All {all} instances are without settings.")),
             Health::Mixed if size == 1 => {
-                step.harm(format!("{node} runs a mix of old and new values, which was never released."))
+                step.harm(text!("{node} runs a mix of old and new values, which was never released."))
             }
             Health::KeepsOld if size == 1 => {
-                step.key(format!("{node} cannot read revision {newest}, and keeps revision {to}."))
+                step.key(text!("{node} cannot read revision {newest}, and keeps revision {to}."))
             }
             Health::Works if matches!(old.1, Health::Stopped | Health::Blank) && self.size(old) == 0 => {
                 step.key(
                     match self.groups.iter().all(|((_, health), group)| *health <= Health::Mixed || group.is_empty()) {
-                        true => format!("{node} gets revision {to}, and now all instances work."),
-                        false => format!("{node} gets revision {to}, and works."),
+                        true => text!("{node} gets revision {to}, and now all instances work."),
+                        false => text!("{node} gets revision {to}, and works."),
                     },
                 );
             }
             Health::Works if size == all && old != (new.0, Health::Paused) => {
-                step.routine(format!("All instances run revision {to}."))
+                step.routine(text!("All instances run revision {to}."))
             }
             _ => {}
         }
@@ -175,21 +176,19 @@ impl Instances {
                 size => size.to_string(),
             };
             let cell = match health {
-                Health::Works => Cell::new(format!("working: {who}"), Ink::Done),
-                Health::KeepsOld => Cell::new(format!("cannot read the next one: {who}"), Ink::Pending),
-                Health::Orphaned => {
-                    Cell::new(format!("running a revision that the centre has lost: {who}"), Ink::Wrong)
-                }
-                Health::Mixed => Cell::new(format!("mixed with old values: {who}"), Ink::Wrong),
-                Health::Paused => Cell::new(format!("paused: {who}"), Ink::Pending),
-                Health::Stopped => Cell::new(format!("stopped by a bad value: {who}"), Ink::Wrong),
-                Health::Blank => Cell::new(format!("out of service: {who}"), Ink::Wrong),
-                Health::Starting => Cell::new(format!("starting: {who}"), Ink::Quiet),
-                Health::Down => Cell::new(format!("down: {who}"), Ink::Quiet),
+                Health::Works => Cell::new(text!("working: {who}"), Ink::Done),
+                Health::KeepsOld => Cell::new(text!("cannot read the next one: {who}"), Ink::Pending),
+                Health::Orphaned => Cell::new(text!("running a revision that the centre has lost: {who}"), Ink::Wrong),
+                Health::Mixed => Cell::new(text!("mixed with old values: {who}"), Ink::Wrong),
+                Health::Paused => Cell::new(text!("paused: {who}"), Ink::Pending),
+                Health::Stopped => Cell::new(text!("stopped by a bad value: {who}"), Ink::Wrong),
+                Health::Blank => Cell::new(text!("out of service: {who}"), Ink::Wrong),
+                Health::Starting => Cell::new(text!("starting: {who}"), Ink::Quiet),
+                Health::Down => Cell::new(text!("down: {who}"), Ink::Quiet),
             };
             if *health == Health::Down { down.push(cell) } else { cells.push(cell) }
         }
-        step.show(INSTANCES, &version.map_or_else(|| "no settings".to_owned(), name), cells);
+        step.show(INSTANCES, version.map_or_else(|| text!("no settings"), name), cells);
         if version.is_none() {
             step.show(INSTANCES, "not running", down);
         }
@@ -199,11 +198,11 @@ impl Instances {
         let (trouble, hit) = match health {
             Health::Stopped => ("stopped by a bad value", &mut self.ever_stopped),
             Health::Blank => ("without settings", &mut self.ever_blank),
-            _ => return step.trouble(node, None),
+            _ => return step.trouble(node, None::<&str>),
         };
         step.trouble(node, Some(trouble));
         hit.insert(node);
-        let share = format!("{} of {} instances", hit.len(), self.states.len());
+        let share = text!("{} of {} instances", hit.len(), self.states.len());
         step.show(DAMAGE, trouble, vec![Cell::new(share, Ink::Wrong)]);
     }
 }

@@ -7,7 +7,9 @@ use super::config::Config;
 use super::message::{FIRST, Msg};
 use super::release::Version;
 use centre::Centre;
+use faultlab_core::engine::Text;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use instances::Instances;
@@ -48,7 +50,7 @@ impl Narrator<Msg> for Revisions {
             }
             if node.0 < self.config.servers {
                 let down = (!world.is_up(*node)).then(|| Cell::new("down", Ink::Quiet));
-                step.show(CENTRE, &node.to_string(), Vec::from_iter(down));
+                step.show(CENTRE, node.to_string(), Vec::from_iter(down));
             }
         }
         // A pause changes no node.
@@ -60,9 +62,9 @@ impl Narrator<Msg> for Revisions {
 }
 
 /// Numbers repeat after the centre is restored from a backup, so the name then has the history too.
-fn name(Version { history, revision }: Version) -> String {
+fn name(Version { history, revision }: Version) -> Text {
     match history {
-        0 | 1 => format!("revision {revision}"),
-        _ => format!("revision {revision} of history {history}"),
+        0 | 1 => text!("revision {revision}"),
+        _ => text!("revision {revision} of history {history}"),
     }
 }

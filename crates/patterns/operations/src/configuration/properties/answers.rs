@@ -11,10 +11,11 @@ use crate::configuration::release::{Quality, Version};
 use faultlab_check::Findings;
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// A request: the operator, and the number that it gave.
 type Request = (NodeId, u64);
@@ -53,11 +54,11 @@ impl Answers {
         let Write::Release { release, by: Some(request), .. } = write else { return };
         let (version, name) = (release.version, || name(world, request.0));
         if let Some(earlier) = self.released.insert(*request, version) {
-            let text = format!("one request of {} led to {earlier} and to {version}", name());
+            let text = text!("one request of {} led to {earlier} and to {version}", name());
             findings.violated(&TRUE, text);
         }
         if self.refused.contains(request) {
-            findings.violated(&TRUE, format!("{} was told of a refusal, and {version} was released", name()));
+            findings.violated(&TRUE, text!("{} was told of a refusal, and {version} was released", name()));
         }
     }
 
@@ -92,7 +93,7 @@ impl Answers {
             let (did, name) =
                 (if refused { "refused without a reason" } else { "had to refuse" }, name(world, request.0));
             findings
-                .violated(&TRUE, format!("{name} asked for {change:?} after {}, which the centre {did}", stand.latest));
+                .violated(&TRUE, text!("{name} asked for {change:?} after {}, which the centre {did}", stand.latest));
         }
     }
 
@@ -104,7 +105,7 @@ impl Answers {
                 HistoryEvent::Return { id, client, ret, .. } => {
                     let Some((change, Some(request))) = self.open.remove(id) else { continue };
                     if let Some(text) = self.lie(change, request, *ret, account, world) {
-                        findings.violated(&TRUE, format!("{} {text}", name(world, *client)));
+                        findings.violated(&TRUE, text!("{} {text}", name(world, *client)));
                     }
                 }
             }
@@ -128,7 +129,7 @@ impl Answers {
         answer: Option<Answer>,
         account: &Account,
         world: &World<Msg>,
-    ) -> Option<String> {
+    ) -> Option<Text> {
         let released = self.released.get(&request).copied();
         match (answer?, released) {
             (Answer::Released(told), Some(version)) if told == version => {
@@ -140,11 +141,11 @@ impl Answers {
                     Change::Rollback => entry.origin == Origin::RolledBack,
                     Change::Restore => entry.origin == Origin::Restored,
                 };
-                (!fits).then(|| format!("asked for {change:?}, and {:?} was released", entry.release))
+                (!fits).then(|| text!("asked for {change:?}, and {:?} was released", entry.release))
             }
-            (Answer::Released(told), _) => Some(format!("was told that {told} was released, and it was not")),
+            (Answer::Released(told), _) => Some(text!("was told that {told} was released, and it was not")),
             (Answer::Refused, Some(version)) => {
-                Some(format!("was told that its change was refused, and {version} was released"))
+                Some(text!("was told that its change was refused, and {version} was released"))
             }
             (Answer::Refused, None) => {
                 self.refused.insert(request);

@@ -7,8 +7,9 @@ use crate::configuration::instance::Instance;
 use crate::configuration::message::{Msg, Timer};
 use crate::configuration::release::{Quality, Version};
 use faultlab_check::Findings;
-use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
+use faultlab_core::engine::{LocalTime, NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// An instance, as it was after the last event that changed it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -88,7 +89,7 @@ impl Watchman {
             if before.timeout == Some(now) && armed.is_none() && before.incarnation == seen.incarnation {
                 findings.violated(
                     &EFFECT,
-                    format!("{} got no answer, and does not start with {file} from its file", name(world, node)),
+                    text!("{} got no answer, and does not start with {file} from its file", name(world, node)),
                 );
             }
         }
@@ -97,23 +98,23 @@ impl Watchman {
         if (saves || seen.changed == now)
             && let Some(text) = self.wrong_effect(instance, &seen, saves, world.steady_clock(node), now)
         {
-            findings.violated(&EFFECT, format!("{} {text}", name(world, node)));
+            findings.violated(&EFFECT, text!("{} {text}", name(world, node)));
         }
         let earlier = before.running.filter(|_| before.incarnation == seen.incarnation);
         let name = || name(world, node);
         match (earlier, instance.running()) {
             (Some(earlier), None) => {
-                findings.violated(&KEPT, format!("{} ran {earlier}, and now has no settings", name()));
+                findings.violated(&KEPT, text!("{} ran {earlier}, and now has no settings", name()));
             }
             (Some(earlier), Some(running)) if running.version < earlier => {
-                findings.violated(&FORWARD, format!("{} ran {earlier}, and now runs {}", name(), running.version));
+                findings.violated(&FORWARD, text!("{} ran {earlier}, and now runs {}", name(), running.version));
             }
             _ => {}
         }
         let Some(running) = instance.running() else { return };
         match self.account.find(running.version) {
             Some(entry) if entry.release.values != running.values => {
-                let text = format!("{} runs {running:?}, and the centre released {:?}", name(), entry.release);
+                let text = text!("{} runs {running:?}, and the centre released {:?}", name(), entry.release);
                 findings.violated(&WHOLE, text);
             }
             Some(entry) if earlier != seen.running && entry.origin == Origin::Published => {
@@ -124,14 +125,7 @@ impl Watchman {
     }
 
     /// What is wrong with the way in which an instance treats its settings. It `saves` them if it has just written its file.
-    fn wrong_effect(
-        &self,
-        instance: &Instance,
-        seen: &Seen,
-        saves: bool,
-        clock: LocalTime,
-        now: Time,
-    ) -> Option<String> {
+    fn wrong_effect(&self, instance: &Instance, seen: &Seen, saves: bool, clock: LocalTime, now: Time) -> Option<Text> {
         let (config, newest) = (&self.config, seen.newest);
         let running = instance.running()?;
         // Settings that no revision has are the matter of another property.
@@ -147,7 +141,7 @@ impl Watchman {
             _ if saves && !config.file => "saves them although `file` is off",
             _ => return None,
         };
-        Some(format!("has run the settings {running:?} for {ran}, and {wrong}"))
+        Some(text!("has run the settings {running:?} for {ran}, and {wrong}"))
     }
 
     /// In a fault-free period, harmful settings show their harm and good ones go into the file.
@@ -168,10 +162,8 @@ impl Watchman {
             _ if self.config.file && seen.file < seen.running && is_over(self.config.trial) => "has not saved them",
             _ => return,
         };
-        findings.violated(
-            &EFFECT,
-            format!("{} has run the settings {running:?} for {ran}, and {wrong}", name(world, node)),
-        );
+        findings
+            .violated(&EFFECT, text!("{} has run the settings {running:?} for {ran}, and {wrong}", name(world, node)));
     }
 
     /// An instance has taken new values over.
@@ -181,7 +173,7 @@ impl Watchman {
         let Some(begun) = self.account.released_at(version) else { return };
         if world.now() < begun + least {
             let after = world.now().since(begun);
-            let text = format!(
+            let text = text!(
                 "{} runs {version} {after} after its release, and belongs to stage {}, and each stage lasts {}",
                 name(world, node),
                 stages + 1,
@@ -195,7 +187,7 @@ impl Watchman {
         for write in world.became_confirmed(node) {
             let Write::File(file) = write else { continue };
             if file.quality() == Quality::Malformed {
-                findings.violated(&FILES, format!("the file of {} has {file:?}", name(world, node)));
+                findings.violated(&FILES, text!("the file of {} has {file:?}", name(world, node)));
             }
         }
     }

@@ -9,6 +9,7 @@ use crate::configuration::message::{FIRST, Msg};
 use faultlab_check::Findings;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// How many delays of messages and disks lie between a decision and the last instance, at most.
 pub(super) const STEPS: u64 = 12;
@@ -124,12 +125,12 @@ impl Watchman {
         let running = instance.running().map(|running| running.version).unwrap_or_default();
         let withdrawn = self.account.find(running).and_then(|entry| entry.withdrawn);
         if let Some(since) = withdrawn.filter(|since| *since <= settled) {
-            let text = format!("{} runs {running}, which was withdrawn at {since}", name(world, node));
+            let text = text!("{} runs {running}, which was withdrawn at {since}", name(world, node));
             findings.violated(&ROLLED_BACK, text);
         }
         if running < meant {
             let since = stand.since;
-            let text = format!("{} runs {running}, and should run {meant} since {since}", name(world, node));
+            let text = text!("{} runs {running}, and should run {meant} since {since}", name(world, node));
             findings.violated(&ARRIVE, text);
         }
     }
@@ -139,7 +140,7 @@ impl Watchman {
             return;
         };
         if world.now() > healed.max(stand.since) + world.on_slowest_clock(self.config.stage_within()) + delays {
-            let text = format!("stage {} has lasted since {}, and nothing goes wrong", stand.stage + 1, stand.since);
+            let text = text!("stage {} has lasted since {}, and nothing goes wrong", stand.stage + 1, stand.since);
             findings.violated(&MOVING, text);
         }
     }

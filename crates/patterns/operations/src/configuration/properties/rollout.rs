@@ -7,6 +7,7 @@ use crate::configuration::release::Quality;
 use faultlab_check::Findings;
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 impl Watchman {
     /// The centre withdraws a revision by itself.
@@ -21,10 +22,8 @@ impl Watchman {
         self.has_withdrawn_good |= is_good && release.version > stand.latest;
         let is_early = lasted < (self.config.stage_time + self.config.stalls_after) / 10 * 9;
         if !self.config.check || stand.stage == self.config.last_stage() || is_good && is_early {
-            findings.violated(
-                &CAUSE,
-                format!("{} was withdrawn after {lasted} in stage {}", stand.latest, stand.stage + 1),
-            );
+            findings
+                .violated(&CAUSE, text!("{} was withdrawn after {lasted} in stage {}", stand.latest, stand.stage + 1));
         }
     }
 
@@ -44,7 +43,7 @@ impl Watchman {
                 let (name, since) = (name(world, member), seen.changed);
                 findings.violated(
                     &MOVING,
-                    format!("{name} is not well since {since}, and {} is not withdrawn", stand.latest),
+                    text!("{name} is not well since {since}, and {} is not withdrawn", stand.latest),
                 );
             }
         }
@@ -57,7 +56,7 @@ impl Watchman {
             let (stage, version) = (stand.stage + 1, stand.latest);
             findings.violated(
                 &MOVING,
-                format!("stage {stage} of {version} is overdue, and its instances are well since {well}"),
+                text!("stage {stage} of {version} is overdue, and its instances are well since {well}"),
             );
         }
     }
@@ -68,7 +67,7 @@ impl Watchman {
         if self.account.stand(world.now()).is_some_and(|stand| (stand.latest, stand.stage) == (*version, *stage))
             && !has_lost_writes(world)
         {
-            findings.violated(&MOVING, format!("stage {} of {version} ended well, and begins again", stage + 1));
+            findings.violated(&MOVING, text!("stage {} of {version} ended well, and begins again", stage + 1));
         }
         let Some(ended) = stage.checked_sub(1).filter(|_| self.config.check) else { return };
         let Some(began) = self.account.began((*version, ended)) else { return };
@@ -77,7 +76,7 @@ impl Watchman {
             let Some(seen) = self.place(member).map(|place| self.seen[place]) else { continue };
             if seen.well_with(*version, world.now()).is_none_or(|well| well < over) {
                 let name = name(world, member);
-                let text = format!("stage {} of {version} ended well, but {name} was not well with it", ended + 1);
+                let text = text!("stage {} of {version} ended well, but {name} was not well with it", ended + 1);
                 return findings.violated(&HEALTHY, text);
             }
         }

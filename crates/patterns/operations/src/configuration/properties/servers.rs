@@ -9,6 +9,7 @@ use crate::configuration::server::Server;
 use faultlab_check::Findings;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// The copy of a server, as it was after the last event that changed it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -33,15 +34,14 @@ impl Watchman {
         self.copies[node.index()] = Copied { incarnation, mark, newest: mark.max(before.newest), since: world.now() };
         let name = name(world, node);
         if node != FIRST && incarnation == before.incarnation && mark < before.mark {
-            findings
-                .violated(&FORWARD, format!("{name} had {:?} as revision and stage, and now {mark:?}", before.mark));
+            findings.violated(&FORWARD, text!("{name} had {:?} as revision and stage, and now {mark:?}", before.mark));
         }
         if self.config.chained && node.0 > 1 && mark > self.copies[node.index() - 1].newest {
-            findings.violated(&EFFECT, format!("{name} has {} sooner than the server before it in the chain", mark.0));
+            findings.violated(&EFFECT, text!("{name} has {} sooner than the server before it in the chain", mark.0));
         }
         let (kept, retention) = (book.kept(), self.config.retention);
         if kept > retention as usize {
-            findings.violated(&EFFECT, format!("{name} keeps {kept} revisions, and `retention` is {retention}"));
+            findings.violated(&EFFECT, text!("{name} keeps {kept} revisions, and `retention` is {retention}"));
         }
     }
 
@@ -56,7 +56,7 @@ impl Watchman {
             && self.account.origin(release) == Origin::Published
             && release.values.iter().any(|value| value.set_by == release.version)
         {
-            findings.violated(&TRUE, format!("a change of two settings led from {before:?} to {release:?}"));
+            findings.violated(&TRUE, text!("a change of two settings led from {before:?} to {release:?}"));
         }
     }
 
@@ -73,7 +73,7 @@ impl Watchman {
             if copy.mark < source.mark && world.now() > due && (!self.config.chained || source.since > healed) {
                 let (name, version, since) = (name(world, node), source.mark.0, source.since);
                 findings
-                    .violated(&ARRIVE, format!("{name} has not copied {version}, which its source has since {since}"));
+                    .violated(&ARRIVE, text!("{name} has not copied {version}, which its source has since {since}"));
             }
         }
         since

@@ -9,6 +9,7 @@ use crate::configuration::message::Msg;
 use faultlab_check::{Findings, GoodPath};
 use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// The counts at the beginning of the time that is judged.
 #[derive(Clone, Copy, Debug, Default)]
@@ -35,7 +36,7 @@ impl Watchman {
         let span = now.since(before.since);
         if timeouts > before.timeouts {
             return findings
-                .violated(&FRUGAL, format!("a question timed out, after {} without a fault", now.since(healed)));
+                .violated(&FRUGAL, text!("a question timed out, after {} without a fault", now.since(healed)));
         }
         let spreads = config.known_within() + delays.times(config.servers.into());
         let (changes, _) = self.account.changes_after(before.since, spreads, config.retention);
@@ -50,7 +51,7 @@ impl Watchman {
         let allowed = instances * (intervals(config.cycle()) + config.pull_every.map_or(0, intervals));
         let asked = questions - before.questions;
         if asked > allowed {
-            let text = format!("instances asked {asked} times in {span} without a change, and {allowed} are enough");
+            let text = text!("instances asked {asked} times in {span} without a change, and {allowed} are enough");
             findings.violated(&FRUGAL, text);
         }
     }

@@ -7,8 +7,9 @@ use crate::operator::host::Host;
 use crate::operator::message::{Change, Msg, STORE, Timer};
 use crate::operator::object::{Key, Object};
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::engine::{NodeId, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::finished_exchange;
 
@@ -67,7 +68,7 @@ impl Clusters {
         self.unfinished.retain(|number, since| {
             let is_stuck = world.now().since(*since) > wait;
             if is_stuck {
-                step.key(format!(
+                step.key(text!(
                     "Cluster {number} is not in its desired state, and has not changed for more than {wait}."
                 ));
             }
@@ -90,7 +91,7 @@ impl Clusters {
         }
     }
 
-    fn harm(&mut self, number: u32, damage: &'static str, sentence: String, step: &mut Step) {
+    fn harm(&mut self, number: u32, damage: &'static str, sentence: Text, step: &mut Step) {
         step.harm(sentence);
         self.show_damage(number, damage, step);
     }
@@ -98,7 +99,7 @@ impl Clusters {
     fn show_damage(&mut self, number: u32, damage: &'static str, step: &mut Step) {
         let all = &mut self.clusters.entry(number).or_default().damage;
         all.insert(damage);
-        step.show(DAMAGE, &format!("cluster {number}"), all.iter().map(|text| Cell::new(*text, Ink::Wrong)).collect());
+        step.show(DAMAGE, text!("cluster {number}"), all.iter().map(|text| Cell::new(*text, Ink::Wrong)).collect());
     }
 
     fn tell_cluster(&mut self, number: u32, event: &Event, step: &mut Step) {
@@ -106,34 +107,33 @@ impl Clusters {
         let (node, members, release) = (event.by.node, spec.members, spec.release);
         let before = self.catalog.get(event.object.key).copied();
         let Some((old, old_status)) = before.as_ref().and_then(Object::cluster) else {
-            return step.key(format!("{node} creates cluster {number}, with a desired size of {members}."));
+            return step.key(text!("{node} creates cluster {number}, with a desired size of {members}."));
         };
         if event.object.deleting {
             self.clusters.entry(number).or_default().taken = None;
         }
         if event.gone && self.catalog.volumes(number).any(|volume| volume.owner == event.object.uid) {
             let sentence =
-                format!("{node} lets cluster {number} go before its volumes are deleted, so they are left behind.");
+                text!("{node} lets cluster {number} go before its volumes are deleted, so they are left behind.");
             self.harm(number, "volumes left behind", sentence, step);
         } else if event.gone {
-            step.routine(format!("Cluster {number} is gone, with all its volumes."));
+            step.routine(text!("Cluster {number} is gone, with all its volumes."));
         } else if event.object.deleting && before.is_some_and(|before| !before.deleting) {
-            step.key(format!("{node} asks to delete cluster {number}."));
+            step.key(text!("{node} asks to delete cluster {number}."));
         } else if event.by.op == 0 && (old.members, old.release) != (members, release) {
-            let sentence = format!(
-                "{node} writes cluster {number} back as it read it earlier, which undoes the change by a user."
-            );
+            let sentence =
+                text!("{node} writes cluster {number} back as it read it earlier, which undoes the change by a user.");
             self.harm(number, "a user's change was lost", sentence, step);
         } else if old.release != release && old.by == spec.by {
             let sentence =
-                format!("One upgrade by {node} is carried out twice, and takes cluster {number} to release {release}.");
+                text!("One upgrade by {node} is carried out twice, and takes cluster {number} to release {release}.");
             self.harm(number, "upgraded twice", sentence, step);
         } else if old.release != release {
-            step.key(format!("{node} asks to upgrade cluster {number} to release {release}."));
+            step.key(text!("{node} asks to upgrade cluster {number} to release {release}."));
         } else if old.members != members {
-            step.key(format!("{node} changes the desired size of cluster {number} from {} to {members}.", old.members));
+            step.key(text!("{node} changes the desired size of cluster {number} from {} to {members}.", old.members));
         } else if old_status.ready != status.ready && status.ready == (members, release) {
-            step.routine(format!("{node} reports that cluster {number} is in its desired state."));
+            step.routine(text!("{node} reports that cluster {number} is in its desired state."));
         }
     }
 
@@ -148,18 +148,18 @@ impl Clusters {
         let is_owned = self.owner(number, object).is_some();
         let taken = &mut self.clusters.entry(number).or_default().taken;
         match (self.catalog.get(object.key).map(|before| before.deleting), object.deleting) {
-            (None, _) => step.routine(format!("{node} creates member {slot} of cluster {number}, on {}.", member.host)),
+            (None, _) => step.routine(text!("{node} creates member {slot} of cluster {number}, on {}.", member.host)),
             (Some(false), true) if event.by.op > 0 => {
-                step.key(format!("{node} evicts member {slot} of cluster {number} from {}.", member.host));
+                step.key(text!("{node} evicts member {slot} of cluster {number} from {}.", member.host));
             }
             (Some(false), true) if is_owned => match taken.replace(slot).filter(|last| *last != slot) {
                 Some(last) => {
-                    let sentence = format!(
+                    let sentence = text!(
                         "{node} takes member {slot} of cluster {number} away, although member {last} is not back yet."
                     );
                     self.harm(number, "two members away at once", sentence, step);
                 }
-                None => step.routine(format!("{node} takes member {slot} of cluster {number} away.")),
+                None => step.routine(text!("{node} takes member {slot} of cluster {number} away.")),
             },
             (_, false) if member.ready && *taken == Some(slot) => *taken = None,
             _ => {}
@@ -169,16 +169,16 @@ impl Clusters {
     fn tell_volume(&mut self, number: u32, slot: u32, event: &Event, step: &mut Step) {
         let node = event.by.node;
         if !event.gone {
-            return step.routine(format!("{node} creates an empty volume for member {slot} of cluster {number}."));
+            return step.routine(text!("{node} creates an empty volume for member {slot} of cluster {number}."));
         }
         self.clusters.entry(number).or_default().taken.take_if(|taken| *taken == slot);
         let owner = self.owner(number, &event.object).and_then(Object::cluster);
         if owner.is_some_and(|(spec, status)| slot < spec.members.min(status.size)) {
             let sentence =
-                format!("{node} deletes the volume of member {slot}, which cluster {number} needs. Its data is lost.");
+                text!("{node} deletes the volume of member {slot}, which cluster {number} needs. Its data is lost.");
             self.harm(number, "a volume in use was deleted", sentence, step);
         } else {
-            step.key(format!("{node} deletes the volume of member {slot}, which cluster {number} has given up."));
+            step.key(text!("{node} deletes the volume of member {slot}, which cluster {number} has given up."));
         }
     }
 
@@ -211,12 +211,10 @@ impl Clusters {
     fn tell_start(&mut self, node: NodeId, number: u32, slot: u32, rival: Option<NodeId>, step: &mut Step) {
         let is_here = |it: &Object| it.key.slot() == Some(slot) && it.member().is_some_and(|it| it.host == node);
         if !self.catalog.members(number).any(is_here) {
-            step.key(format!(
-                "{node} acts on an old list, which still places member {slot} of cluster {number} there."
-            ));
+            step.key(text!("{node} acts on an old list, which still places member {slot} of cluster {number} there."));
         }
         if let Some(rival) = rival {
-            let sentence = format!(
+            let sentence = text!(
                 "{node} starts member {slot} of cluster {number}, which already runs on {rival}. Two processes write to one volume."
             );
             self.harm(number, "two processes on one volume", sentence, step);
@@ -234,9 +232,9 @@ impl Clusters {
             return;
         }
         if has_timed_out && self.waiting.len() == 1 {
-            step.key(format!("{node} gets no list of its members in time, and asks again."));
+            step.key(text!("{node} gets no list of its members in time, and asks again."));
         }
-        let text = format!("asking for a list again: {}", self.waiting.len());
+        let text = text!("asking for a list again: {}", self.waiting.len());
         step.show(CLUSTERS, "hosts", Vec::from_iter((!self.waiting.is_empty()).then(|| Cell::new(text, Ink::Pending))));
     }
 
@@ -245,8 +243,8 @@ impl Clusters {
         let spec = object.filter(|object| !object.deleting).and_then(Object::cluster).map(|(spec, _)| spec);
         let mut desired = match spec {
             Some(spec) => vec![
-                Cell::new(format!("members: {}", spec.members), Ink::Plain),
-                Cell::new(format!("release {}", spec.release), Ink::Plain),
+                Cell::new(text!("members: {}", spec.members), Ink::Plain),
+                Cell::new(text!("release {}", spec.release), Ink::Plain),
             ],
             None if object.is_some() => vec![Cell::new("to be deleted", Ink::Plain)],
             None => vec![Cell::new("no such cluster", Ink::Quiet)],
@@ -262,13 +260,13 @@ impl Clusters {
             false => Ink::Pending,
         };
         let mut actual = vec![
-            Cell::new(format!("members running: {running}"), ink(running)),
-            Cell::new(format!("volumes: {volumes}"), ink(volumes)),
+            Cell::new(text!("members running: {running}"), ink(running)),
+            Cell::new(text!("volumes: {volumes}"), ink(volumes)),
         ];
         let members = self.catalog.members(number).filter_map(Object::member);
         let old = members.filter(|member| spec.is_some_and(|spec| spec.release != member.release)).count();
         if old > 0 {
-            actual.push(Cell::new(format!("on another release: {old}"), Ink::Pending));
+            actual.push(Cell::new(text!("on another release: {old}"), Ink::Pending));
         }
         if actual.iter().any(|cell| cell.ink != Ink::Done) {
             self.unfinished.insert(number, world.now());
@@ -279,7 +277,7 @@ impl Clusters {
                 actual.clear();
             }
         }
-        step.show(CLUSTERS, &format!("cluster {number}, desired"), desired);
-        step.show(CLUSTERS, &format!("cluster {number}, actual"), actual);
+        step.show(CLUSTERS, text!("cluster {number}, desired"), desired);
+        step.show(CLUSTERS, text!("cluster {number}, actual"), actual);
     }
 }

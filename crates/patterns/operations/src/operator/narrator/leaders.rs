@@ -9,6 +9,7 @@ use faultlab_core::actor::{Actor, Exchange, Input};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{finished_exchange, has_drifted};
 
@@ -58,7 +59,7 @@ impl Leaders {
         let nodes: Vec<NodeId> = self.operators.keys().copied().collect();
         let leaders: Vec<NodeId> = nodes.iter().copied().filter(|node| leads(*node, world)).collect();
         if let ([one, other, ..], false) = (&leaders[..], self.are_several) {
-            step.harm(format!("{one} and {other} both believe that they lead."));
+            step.harm(text!("{one} and {other} both believe that they lead."));
         }
         self.are_several = leaders.len() > 1;
         let holder = self.holder.map_or(Cell::new("nobody", Ink::Quiet), |it| Cell::new(it.to_string(), Ink::Plain));
@@ -85,8 +86,8 @@ impl Leaders {
         self.holder = catalog.get(Key::Lease).and_then(|object| object.lease()).map(|lease| lease.holder);
         if let Some((old, new)) = before.zip(self.holder).filter(|(old, new)| old != new && !changes.is_empty()) {
             step.key(match has_drifted(world, new) {
-                false => format!("{new} has seen no renewal for a whole lease, and takes the lease from {old}."),
-                true => format!(
+                false => text!("{new} has seen no renewal for a whole lease, and takes the lease from {old}."),
+                true => text!(
                     "By its own clock, {new} has seen no renewal for a whole lease. It takes the lease from {old}."
                 ),
             });
@@ -98,12 +99,12 @@ impl Leaders {
         let Some((operator, seen)) = world.actor::<Operator>(node).zip(self.operators.get_mut(&node)) else { return };
         let had_role = std::mem::replace(&mut seen.has_role, operator.role() == "leader");
         match (had_role, seen.has_role, &exchange.input) {
-            (false, true, _) => step.key(format!("{node} has got the lease, and leads.")),
+            (false, true, _) => step.key(text!("{node} has got the lease, and leads.")),
             (true, false, Input::Timer(Timer::Elect)) => {
-                step.key(format!("{node} has not renewed its lease in time, and stops leading."));
+                step.key(text!("{node} has not renewed its lease in time, and stops leading."));
             }
             (true, false, Input::Message { message: Msg::Listed { .. }, .. }) => {
-                step.key(format!("{node} reads that another operator has the lease, and stops leading."));
+                step.key(text!("{node} reads that another operator has the lease, and stops leading."));
             }
             _ => {}
         }
@@ -113,10 +114,10 @@ impl Leaders {
         {
             self.late_write = Some(*by);
             step.key(match write {
-                Write::Delete(Key::Volume(_, slot), _) => format!(
+                Write::Delete(Key::Volume(_, slot), _) => text!(
                     "{node} no longer leads, but still sends what it decided as the leader: to delete the volume of member {slot}."
                 ),
-                _ => format!("{node} no longer leads, but still sends the write that it decided on as the leader."),
+                _ => text!("{node} no longer leads, but still sends the write that it decided on as the leader."),
             });
         }
     }
@@ -130,11 +131,11 @@ impl Leaders {
         let (node, catalog) = (by.node, &world.node(STORE).disk().catalog);
         match write {
             Write::Delete(key @ Key::Volume(..), Some(uid)) if catalog.get(key).is_some_and(|it| it.uid != uid) => {
-                step.key(format!(
+                step.key(text!(
                     "The store refuses to delete the volume: the precondition of {node} names an earlier one."
                 ));
             }
-            _ if is_late => step.key(format!("The store refuses the late write of {node}.")),
+            _ if is_late => step.key(text!("The store refuses the late write of {node}.")),
             _ => {}
         }
     }
@@ -151,7 +152,7 @@ impl Leaders {
         let is_stuck =
             lags && (seen.is_stuck || world.now().since(*seen.stuck_since.get_or_insert(world.now())) > wait);
         if is_stuck && !seen.is_stuck {
-            step.key(format!(
+            step.key(text!(
                 "{node} has heard of no change for more than {wait}, and its copy of the clusters is out of date."
             ));
         }
@@ -176,11 +177,11 @@ impl Leaders {
         }
         if let Some((Write::Delete(Key::Volume(_, slot), _), is_sent)) = operator.job() {
             let text = match is_sent {
-                true => format!("asks to delete the volume of member {slot}"),
-                false => format!("about to delete the volume of member {slot}"),
+                true => text!("asks to delete the volume of member {slot}"),
+                false => text!("about to delete the volume of member {slot}"),
             };
             cells.push(Cell::new(text, Ink::Plain));
         }
-        step.show(OPERATORS, &node.to_string(), cells);
+        step.show(OPERATORS, node.to_string(), cells);
     }
 }

@@ -8,6 +8,7 @@ use super::message::{Answer, Msg, STORE};
 use clusters::Clusters;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::Narrator;
 use faultlab_scenario::drawing::Step;
 use leaders::Leaders;
@@ -41,7 +42,7 @@ impl Narrator<Msg> for Reconciliation {
         }
         for event in world.history() {
             if let HistoryEvent::Return { client, ret: Some(Answer::Unknown), .. } = event {
-                step.key(format!("{client} gives up without knowing whether its change was made."));
+                step.key(text!("{client} gives up without knowing whether its change was made."));
             }
         }
     }

@@ -9,6 +9,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{LocalTime, NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const TRUE: Property = Property::always(
     "answers-are-true",
@@ -84,7 +85,7 @@ impl Answers {
         if let Some(open) = self.open.get_mut(&event.by.op) {
             open.updated = event.object.uid != event.revision;
             if !fits(open.op, event, &self.catalog) {
-                findings.violated(&TRUE, format!("a user asked for {:?}, and the store made {event:?}", open.op));
+                findings.violated(&TRUE, text!("a user asked for {:?}, and the store made {event:?}", open.op));
             }
         }
         self.catalog.apply(event, 0);
@@ -113,7 +114,7 @@ impl Answers {
                     }
                     _ => return,
                 };
-                findings.violated(&TRUE, format!("{} reported {op:?} as {wrong}", world.info(user).name));
+                findings.violated(&TRUE, text!("{} reported {op:?} as {wrong}", world.info(user).name));
             }
         }
     }
@@ -139,9 +140,9 @@ impl Monitor<Msg> for Answers {
             let (written, refused) = self.operations.entry(event.by.op).or_default();
             *written += 1;
             if *refused {
-                findings.violated(&TRUE, format!("operation {} was written after it had been refused", event.by.op));
+                findings.violated(&TRUE, text!("operation {} was written after it had been refused", event.by.op));
             } else if *written > 1 {
-                findings.violated(&TRUE, format!("operation {} was written {written} times", event.by.op));
+                findings.violated(&TRUE, text!("operation {} was written {written} times", event.by.op));
             }
         }
         for event in world.history() {
@@ -150,11 +151,10 @@ impl Monitor<Msg> for Answers {
             let (written, refused) = self.operations.entry(id.0).or_default();
             match answer {
                 Answer::Done if *written == 0 => {
-                    findings
-                        .violated(&TRUE, format!("operation {} was reported as done, and nothing was written", id.0));
+                    findings.violated(&TRUE, text!("operation {} was reported as done, and nothing was written", id.0));
                 }
                 Answer::Refused if *written > 0 => {
-                    findings.violated(&TRUE, format!("operation {} was reported as refused, and it was written", id.0));
+                    findings.violated(&TRUE, text!("operation {} was reported as refused, and it was written", id.0));
                 }
                 Answer::Done => findings.reached(&DONE),
                 Answer::Refused => *refused = true,

@@ -6,8 +6,9 @@ use super::super::object::{Key, Object};
 use super::super::{Config, Load};
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::OrderedMap;
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const CONVERGES: Property = Property::always(
     "clusters-become-as-wished",
@@ -21,26 +22,26 @@ pub(super) const READY: Property = Property::sometimes(
 );
 
 /// The first cluster that is not in its desired state, and what is wrong with it.
-pub fn unfinished(catalog: &Catalog) -> Option<(u32, String)> {
+pub fn unfinished(catalog: &Catalog) -> Option<(u32, Text)> {
     let clusters = catalog.objects.keys().filter_map(|key| key.cluster());
     let mut last = None;
     clusters.filter(|cluster| last.replace(*cluster) != Some(*cluster)).find_map(|cluster| {
         let missing = missing(catalog, cluster)?;
-        Some((cluster, format!("cluster {cluster} {missing}")))
+        Some((cluster, text!("cluster {cluster} {missing}")))
     })
 }
 
 /// What is wrong with a cluster.
-pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
+pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<Text> {
     let (members, volumes) = (catalog.members(cluster), catalog.volumes(cluster));
     let Some((object, (spec, _))) =
         catalog.get(Key::Cluster(cluster)).and_then(|object| Some((object, object.cluster()?)))
     else {
         let left = members.count() + volumes.count();
-        return (left > 0).then(|| format!("is gone, and {left} of its members and volumes are still there"));
+        return (left > 0).then(|| text!("is gone, and {left} of its members and volumes are still there"));
     };
     if object.deleting {
-        return Some("is to be deleted, and is still there".to_owned());
+        return Some(text!("is to be deleted, and is still there"));
     }
     let works = |object: &&Object| {
         !object.deleting && object.member().is_some_and(|member| member.ready && member.release == spec.release)
@@ -51,10 +52,10 @@ pub(super) fn missing(catalog: &Catalog, cluster: u32) -> Option<String> {
     let work = members.clone().filter(works).count();
     if work != spec.members as usize || !slots(&mut members.clone()) {
         let (there, desired, release) = (members.count(), spec.members, spec.release);
-        return Some(format!("has {there} of {desired} desired members, {work} of them ready with release {release}"));
+        return Some(text!("has {there} of {desired} desired members, {work} of them ready with release {release}"));
     }
     let there = volumes.clone().count();
-    (!slots(&mut volumes.clone())).then(|| format!("has {there} volumes, and should have {}", spec.members))
+    (!slots(&mut volumes.clone())).then(|| text!("has {there} volumes, and should have {}", spec.members))
 }
 
 /// Waits until clusters are in their desired state.
@@ -131,8 +132,7 @@ impl Convergence {
         if let Some((cluster, _)) = late {
             self.done = true;
             let missing = missing(store, *cluster).unwrap_or_default();
-            findings
-                .violated(&CONVERGES, format!("nothing has gone wrong for {bound}, and cluster {cluster} {missing}"));
+            findings.violated(&CONVERGES, text!("nothing has gone wrong for {bound}, and cluster {cluster} {missing}"));
         }
     }
 }

@@ -15,6 +15,7 @@ use super::liveness::{FRUGAL, slowly};
 use faultlab_check::{Findings, Property};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const TRUE: Property = Property::always(
     "copies-are-true",
@@ -130,12 +131,12 @@ impl Copies {
             if revision < least {
                 findings.violated(
                     &TRUE,
-                    format!("the copy of {name} is at revision {revision}, and must be at {least} or later"),
+                    text!("the copy of {name} is at revision {revision}, and must be at {least} or later"),
                 );
             } else if sum != self.changes(node, revision)[0].2 {
-                findings.violated(&TRUE, format!("{name} has other objects than the store had at revision {revision}"));
+                findings.violated(&TRUE, text!("{name} has other objects than the store had at revision {revision}"));
             } else if copy.remembered() > config.history as usize {
-                findings.violated(&FRUGAL, format!("{name} remembers more than {} changes", config.history));
+                findings.violated(&FRUGAL, text!("{name} remembers more than {} changes", config.history));
             }
             seen.moved = now;
         }
@@ -153,7 +154,7 @@ impl Copies {
             if seen.needless > 10 {
                 findings.violated(
                     &FRUGAL,
-                    format!("{name} lists again and again, and has missed fewer than {} changes", config.history),
+                    text!("{name} lists again and again, and has missed fewer than {} changes", config.history),
                 );
             }
         }
@@ -164,7 +165,7 @@ impl Copies {
         {
             let (waits, least) = (due.since(now), if listed { config.silence } else { seen.patience });
             if waits < least / 2 {
-                findings.violated(&FRUGAL, format!("{name} will ask again after {waits}, and must wait for {least}"));
+                findings.violated(&FRUGAL, text!("{name} will ask again after {waits}, and must wait for {least}"));
             }
         }
         self.newest = self.newest.max(revision);
@@ -195,7 +196,7 @@ impl Copies {
                 && (is_due || world.timers(node).all(|(timer, _)| timer != Timer::Silence))
             {
                 findings
-                    .violated(&FRESH, format!("{} asked for a list at {asked}, and gets none", world.info(node).name));
+                    .violated(&FRESH, text!("{} asked for a list at {asked}, and gets none", world.info(node).name));
             }
             all = false;
         }
@@ -225,10 +226,7 @@ impl Copies {
             if now > settled.max(*made).max(seen.moved) + bound {
                 findings.violated(
                     &FRESH,
-                    format!(
-                        "{} has not seen revision {revision}, which the store made at {made}",
-                        world.info(node).name
-                    ),
+                    text!("{} has not seen revision {revision}, which the store made at {made}", world.info(node).name),
                 );
             }
         }

@@ -16,6 +16,7 @@ use super::work::{self, Work};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::{LocalTime, NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const LED: Property = Property::always(
     "an-operator-leads",
@@ -157,15 +158,14 @@ impl Liveness {
         let is_due = now > elected && !may_lapse;
         self.has_judged_leader |= (is_led || is_due) && !may_lapse && down[1] < config.operators.into();
         if down[1] < config.operators.into() && is_due && (!is_led || self.elected > elected) {
-            findings
-                .violated(&LED, format!("nothing has gone wrong since {healed}, and no operator has kept the lease"));
+            findings.violated(&LED, text!("nothing has gone wrong since {healed}, and no operator has kept the lease"));
         }
         let pretends =
             |node: &&NodeId| world.is_up(**node) && world.node(**node).role() == "leader" && !leads(world, **node);
         if let Some(node) = self.nodes[1].iter().find(pretends).filter(|_| is_due) {
             findings.violated(
                 &LED,
-                format!("{} still has the role of the leader, and its lease has ended", world.info(*node).name),
+                text!("{} still has the role of the leader, and its lease has ended", world.info(*node).name),
             );
         }
         let working = (is_led && down[2] == 0 && config.trigger == Trigger::Level).then_some(settled.max(self.elected));
@@ -173,7 +173,7 @@ impl Liveness {
         if now > since + longest_step(config) + delays.times(4) + broken
             && let Some((_, text)) = unfinished(&self.store)
         {
-            findings.violated(&CONVERGES, format!("nothing has gone wrong or changed since {since}, and {text}"));
+            findings.violated(&CONVERGES, text!("nothing has gone wrong or changed since {since}, and {text}"));
         }
         let is_exact = kinds.values().all(|counts| counts.duplicated == 0);
         is_exact.then(|| self.count(settled, working, world, findings))

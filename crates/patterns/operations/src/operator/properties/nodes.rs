@@ -8,6 +8,7 @@ use super::super::message::{Msg, STORE};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::Gauge;
 
 const LEADER: Property = Property::always(
@@ -45,11 +46,8 @@ impl Nodes {
         }
         self.has_led = true;
         if let Some(other) = self.operators.iter().filter(|other| **other != node).find(leads) {
-            let text = format!(
-                "{} and {} both consider themselves the leader",
-                world.info(node).name,
-                world.info(*other).name
-            );
+            let text =
+                text!("{} and {} both consider themselves the leader", world.info(node).name, world.info(*other).name);
             findings.violated(&LEADER, text);
         }
     }
@@ -61,16 +59,14 @@ impl Nodes {
         let elsewhere = others.find_map(|other| Some((*other, running(*other)?.find(|slot| own.contains(slot))?)));
         if let Some((other, (cluster, slot))) = elsewhere {
             let (one, other) = (&world.info(node).name, &world.info(other).name);
-            let text = format!("{one} and {other} both run member {slot} of cluster {cluster}, on the same volume");
+            let text = text!("{one} and {other} both run member {slot} of cluster {cluster}, on the same volume");
             return findings.violated(&PROCESS, text);
         }
         own.sort_unstable();
         if let Some(twice) = own.windows(2).find(|pair| pair[0] == pair[1]) {
             let (name, (cluster, slot)) = (&world.info(node).name, twice[0]);
-            findings.violated(
-                &PROCESS,
-                format!("{name} runs member {slot} of cluster {cluster} twice, on the same volume"),
-            );
+            findings
+                .violated(&PROCESS, text!("{name} runs member {slot} of cluster {cluster} twice, on the same volume"));
         }
     }
 }

@@ -6,6 +6,7 @@ use super::super::object::{Key, Object};
 use faultlab_check::{Findings, Monitor, Property};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const USED: Property = Property::always(
     "no-used-volume-is-deleted",
@@ -67,9 +68,10 @@ impl Records {
                 if let Some((spec, status)) = owner.and_then(Object::cluster)
                     && slot < spec.members.min(status.size)
                 {
-                    let text = format!(
+                    let text = text!(
                         "the volume of slot {slot} of cluster {cluster} was deleted, which has {} slots for {} desired members",
-                        status.size, spec.members
+                        status.size,
+                        spec.members
                     );
                     findings.violated(&USED, text);
                 }
@@ -87,7 +89,7 @@ impl Records {
         let left =
             self.catalog.volumes(cluster).filter(|volume| event.gone && volume.owner == event.object.uid).count();
         if left > 0 {
-            findings.violated(&LEFT, format!("cluster {cluster} is gone, and {left} of its volumes are still there"));
+            findings.violated(&LEFT, text!("cluster {cluster} is gone, and {left} of its volumes are still there"));
         }
         let (Some((old, _)), Some((new, _))) = (before.and_then(Object::cluster), event.object.cluster()) else {
             return;
@@ -100,9 +102,12 @@ impl Records {
             || new.release < old.release
         {
             let who = if by_user { "a user" } else { "an operator" };
-            let text = format!(
+            let text = text!(
                 "{who} changed the desired state of cluster {cluster} from {} members of release {} to {} of release {}",
-                old.members, old.release, new.members, new.release
+                old.members,
+                old.release,
+                new.members,
+                new.release
             );
             findings.violated(&KEPT, text);
         }
@@ -121,7 +126,7 @@ impl Records {
             self.has_taken_member = true;
             let last = self.taken.insert(cluster, slot);
             if let Some(last) = last.filter(|last| *last != slot) {
-                let text = format!(
+                let text = text!(
                     "the operator took away member {slot} of cluster {cluster}, and member {last} was not back yet"
                 );
                 findings.violated(&ONE, text);
@@ -140,7 +145,7 @@ impl Records {
             self.catalog.objects.values().filter_map(Object::cluster).map(|(spec, _)| spec.members).sum();
         let most = 10 + 4 * (self.catalog.objects.len() + desired as usize);
         if self.writes > most {
-            findings.violated(&REST, format!("{} writes in a row came from operators", self.writes));
+            findings.violated(&REST, text!("{} writes in a row came from operators", self.writes));
         }
     }
 }

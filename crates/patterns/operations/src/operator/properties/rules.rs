@@ -4,6 +4,7 @@ use super::super::catalog::{Catalog, Event};
 use super::super::object::{Body, Key, Object};
 use super::super::{Config, Trigger};
 use faultlab_check::{Findings, Property};
+use faultlab_core::text;
 
 pub(super) const JUSTIFIED: Property = Property::always(
     "changes-have-a-reason",
@@ -14,7 +15,7 @@ pub(super) const JUSTIFIED: Property = Property::always(
 /// Judges a change that the store makes to this catalog.
 pub(super) fn judge(event: &Event, store: &Catalog, config: &Config, findings: &mut Findings) {
     if let Some(flaw) = flaw(event, store, config) {
-        findings.violated(&JUSTIFIED, format!("the store made {event:?}, and {flaw}"));
+        findings.violated(&JUSTIFIED, text!("the store made {event:?}, and {flaw}"));
     }
 }
 

@@ -6,6 +6,7 @@ use super::liveness::{FRUGAL, Liveness, slowly};
 use faultlab_check::{Findings, GoodPath};
 use faultlab_core::engine::Time;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// A count at the first look of a period that is judged, and the time of that look.
 type Baseline = Option<(Time, u64)>;
@@ -47,7 +48,7 @@ impl Liveness {
         if let Some((at, new @ 1..)) = growth(&mut self.traffic.watches, still, now, watches)
             && delays < self.config.bookmarks
         {
-            findings.violated(&FRUGAL, format!("there were {new} new watches since {at}, and the store stood still"));
+            findings.violated(&FRUGAL, text!("there were {new} new watches since {at}, and the store stood still"));
         }
 
         let mut led = working.map_or(now, |working| working + delays);
@@ -58,12 +59,11 @@ impl Liveness {
         let retries = world.stats().note(RETRIES.name);
         let Some((at, retries)) = growth(&mut self.traffic.retries, led, now, retries) else { return };
         if self.copies.turned > at {
-            findings.violated(&FRUGAL, format!("a node has turned to another API server, and none failed since {at}"));
+            findings.violated(&FRUGAL, text!("a node has turned to another API server, and none failed since {at}"));
         }
         let [api_servers, ..] = &self.nodes;
         if retries > 0 && api_servers.iter().all(|server| world.is_up(*server)) {
-            findings
-                .violated(&FRUGAL, format!("users have retried {retries} times since {at}, and all API servers run"));
+            findings.violated(&FRUGAL, text!("users have retried {retries} times since {at}, and all API servers run"));
         }
     }
 }

@@ -13,6 +13,7 @@ use faultlab_check::{Findings, Property};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 pub(super) const RULES: Property = Property::always(
     "operators-work-as-configured",
@@ -87,12 +88,12 @@ impl Work {
         if let Some((write, false)) = job.filter(|_| job != before) {
             let wrong = if leads { flaw(write, copy, &self.hosts) } else { Some("does not lead") };
             if let Some(wrong) = wrong {
-                findings.violated(&RULES, format!("{name} plans {write:?}, and {wrong}"));
+                findings.violated(&RULES, text!("{name} plans {write:?}, and {wrong}"));
             }
         }
         let (queued, known) = (operator.waiting() + usize::from(job.is_some()), self.known.len());
         if queued > known && copy.revision <= store.revision {
-            findings.violated(&RULES, format!("{name} has {queued} entries in its work queue for {known} clusters"));
+            findings.violated(&RULES, text!("{name} has {queued} entries in its work queue for {known} clusters"));
         }
         if seen.defers {
             self.rests_until = Time::MAX;
@@ -105,10 +106,10 @@ impl Work {
             && copy.revision == store.revision
             && let Some(cluster) = self.waiting.iter().find(|cluster| armed(**cluster).is_none())
         {
-            let missing = missing(store, *cluster).unwrap_or_else(|| "is not reported as ready".to_owned());
+            let missing = missing(store, *cluster).unwrap_or_else(|| text!("is not reported as ready"));
             findings.violated(
                 &CONVERGES,
-                format!("{name} leads and plans nothing, and sees that cluster {cluster} {missing}"),
+                text!("{name} leads and plans nothing, and sees that cluster {cluster} {missing}"),
             );
         }
     }

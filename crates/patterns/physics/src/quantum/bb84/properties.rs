@@ -7,6 +7,7 @@ use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::printable::count;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const EQUAL: Property = Property::always(
     "keys-are-equal",
@@ -62,11 +63,11 @@ impl Monitor<Msg> for Keys {
                     let bound = (unknown_to_eve as u64).saturating_sub(known.disclosed);
                     if length > bound {
                         let seen =
-                            format!("{who} took {length} bits from block {block}, which has only {bound} secret bits");
+                            text!("{who} took {length} bits from block {block}, which has only {bound} secret bits");
                         findings.violated(&SECRET, seen);
                     }
                     if *known.accepted.get_or_insert(hash) != hash {
-                        findings.violated(&EQUAL, format!("alice and bob accepted different keys from block {block}"));
+                        findings.violated(&EQUAL, text!("alice and bob accepted different keys from block {block}"));
                     }
                 }
                 _ => {}

@@ -7,6 +7,7 @@ use crate::quantum::{Config, werner};
 use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const AGREE: Property = Property::always(
     "ends-agree",
@@ -57,7 +58,7 @@ impl Qubits {
             let held = now.since(pair.state.1).min(world.now().since(fault_free));
             if held > bound && world.is_up(node) {
                 let who = &world.info(node).name;
-                let seen = format!("{who} has kept a qubit of p{} for {held} without any fault", pair.name[port % 2]);
+                let seen = text!("{who} has kept a qubit of p{} for {held} without any fault", pair.name[port % 2]);
                 return findings.violated(&FREED, seen);
             }
         }
@@ -75,25 +76,24 @@ impl Qubits {
         let Some(physics) = world.actor::<Physics>(config.environment()) else { return };
         let Some(pair) = physics.pair_in(port, 0) else { return };
         if pair.nodes != [0, config.links() as usize] || claim != (pair.name, pair.frame) {
-            let words = |([first, last], frame): ([PairId; 2], Frame)| format!("p{first}/p{last} with frame {frame:?}");
+            let words = |([first, last], frame): ([PairId; 2], Frame)| text!("p{first}/p{last} with frame {frame:?}");
             let [left, right] = pair.nodes.map(|place| &world.info(NodeId(place as u32)).name);
             let (claimed, truth) = (words(claim), words((pair.name, pair.frame)));
-            let seen =
-                format!("{who} delivered {claimed}, but its qubit belongs to {truth}, between {left} and {right}");
+            let seen = text!("{who} delivered {claimed}, but its qubit belongs to {truth}, between {left} and {right}");
             findings.violated(&AGREE, seen);
         }
         let now = world.local_clock(config.environment());
         let age = now.since(pair.born);
         if age > config.cutoff {
             findings
-                .violated(&FRESH, format!("{who} delivered a pair of age {age}, and the cut-off is {}", config.cutoff));
+                .violated(&FRESH, text!("{who} delivered a pair of age {age}, and the cut-off is {}", config.cutoff));
         }
         let fidelity = werner::fidelity(physics.werner(pair, now));
         let least = probability(config.min_fidelity);
         if fidelity + ROUNDING < least {
             findings.violated(
                 &FIDELITY,
-                format!("{who} delivered a pair of age {age} with fidelity {fidelity:.4}, below {least}"),
+                text!("{who} delivered a pair of age {age} with fidelity {fidelity:.4}, below {least}"),
             );
         }
     }
@@ -126,7 +126,7 @@ impl Monitor<Msg> for Qubits {
                 _ => continue,
             };
             if used.iter().any(|(port, memory)| physics.pair_in(*port, *memory).is_none()) {
-                findings.violated(&ONCE, format!("{who} {verb} a qubit that was already measured or erased"));
+                findings.violated(&ONCE, text!("{who} {verb} a qubit that was already measured or erased"));
             }
         }
     }

@@ -7,6 +7,7 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{NodeId, Share};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 use faultlab_scenario::{Narrator, finished_exchange};
 
@@ -36,11 +37,11 @@ impl Keys {
         let share = self.intercepted;
         step.trouble(fibre, Some("tapped by Eve"));
         if std::mem::replace(&mut self.has_eavesdropped, true) {
-            step.routine(format!(
+            step.routine(text!(
                 "The eavesdropper Eve measures {share} of the photons of block {block}, and sends them on."
             ));
         } else {
-            step.key(format!("The eavesdropper Eve measures {share} of the photons in the fibre, and sends them on. She must guess how to measure each, and a wrong guess can flip its bit."));
+            step.key(text!("The eavesdropper Eve measures {share} of the photons in the fibre, and sends them on. She must guess how to measure each, and a wrong guess can flip its bit."));
         }
     }
 
@@ -50,21 +51,21 @@ impl Keys {
         let percent = 100.0 * rate;
         let was_aborting = std::mem::replace(&mut self.is_aborting, *answer == Msg::Transmit);
         if self.is_aborting {
-            let sentence = format!(
+            let sentence = text!(
                 "Alice and Bob compare a sample of block {block}, and {percent:.1}% of the bits differ. With so many errors no bit is safe from an eavesdropper, so they make no key."
             );
             if was_aborting { step.routine(sentence) } else { step.key(sentence) }
         } else {
-            step.routine(format!("Alice and Bob compare a sample of block {block}, and {percent:.1}% of the bits differ. They go on to correct the errors."));
+            step.routine(text!("Alice and Bob compare a sample of block {block}, and {percent:.1}% of the bits differ. They go on to correct the errors."));
         }
     }
 
     fn tell_key(&mut self, node: NodeId, block: u64, length: u64, hash: u64, step: &mut Step) {
         let known = self.blocks.entry(block).or_default();
         match known.hash.replace(hash) {
-            Some(first) if first != hash => step.harm(format!("Alice and Bob take different keys from block {block}, and neither knows it.")),
-            None if length > known.secret_bits => step.harm(format!("{node} takes a key of length {length} from block {block}. Only a length of {} is safe from an eavesdropper.", known.secret_bits)),
-            None => step.routine(format!("{node} takes a secret key of length {length} from block {block}.")),
+            Some(first) if first != hash => step.harm(text!("Alice and Bob take different keys from block {block}, and neither knows it.")),
+            None if length > known.secret_bits => step.harm(text!("{node} takes a key of length {length} from block {block}. Only a length of {} is safe from an eavesdropper.", known.secret_bits)),
+            None => step.routine(text!("{node} takes a secret key of length {length} from block {block}.")),
             Some(_) => {}
         }
     }
@@ -93,7 +94,7 @@ impl Narrator<Msg> for Keys {
                     known.secret_bits = (unknown_to_eve as u64).saturating_sub(leak);
                 }
                 Msg::Confirm { block, equal: false } => {
-                    step.routine(format!("Bob cannot correct all errors of block {block}, and takes no key from it."))
+                    step.routine(text!("Bob cannot correct all errors of block {block}, and takes no key from it."))
                 }
                 Msg::Key { block, length, hash } => self.tell_key(node, block, length, hash, step),
                 _ => {}

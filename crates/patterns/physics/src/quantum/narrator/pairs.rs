@@ -8,6 +8,7 @@ use faultlab_core::actor::Input;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{NodeId, Span};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange, has_drifted};
 
@@ -38,17 +39,17 @@ impl Pairs {
         let least = self.config.min_fidelity;
         let is_too_noisy = fidelity + 1e-9 < probability(least);
         let ink = if is_too_noisy { Ink::Wrong } else { Ink::Done };
-        let cells = vec![Cell::new(format!("{percent:.1}%"), ink), Cell::new(format!("needed: {least}"), Ink::Quiet)];
+        let cells = vec![Cell::new(text!("{percent:.1}%"), ink), Cell::new(text!("needed: {least}"), Ink::Quiet)];
         step.show(PAIR, "fidelity", cells);
         if is_too_noisy {
-            step.harm(format!("{node} delivers a pair that is too noisy to use. It is {age} old, and its fidelity is {percent:.1}% where {least} is needed."));
+            step.harm(text!("{node} delivers a pair that is too noisy to use. It is {age} old, and its fidelity is {percent:.1}% where {least} is needed."));
         } else if exact_age > self.config.cutoff {
-            step.harm(format!(
+            step.harm(text!(
                 "{node} delivers a pair that is {age} old, although the cut-off is {}.",
                 self.config.cutoff
             ));
         } else {
-            step.routine(format!("{node} delivers its half of an entangled pair, with a fidelity of {percent:.1}%."));
+            step.routine(text!("{node} delivers its half of an entangled pair, with a fidelity of {percent:.1}%."));
         }
     }
 
@@ -56,14 +57,14 @@ impl Pairs {
         let timeouts = std::mem::replace(&mut self.timeouts, world.stats().note(TIMEOUTS.name));
         // A failed swap leaves only noise.
         if pair.is_some_and(|pair| self.spans_chain(pair) && pair.state.0.get() > 0.0) {
-            step.key(format!("{node} discards its qubit. The pair had reached from end to end, but {node} has not got all the reports that it needs to use it."));
+            step.key(text!("{node} discards its qubit. The pair had reached from end to end, but {node} has not got all the reports that it needs to use it."));
         } else if timeouts == self.timeouts {
-            step.routine(format!("{node} discards a qubit whose pair is older than the cut-off."));
+            step.routine(text!("{node} discards a qubit whose pair is older than the cut-off."));
         } else if self.starved.insert(node) {
             let timeout = self.config.timeout;
             step.key(match has_drifted(world, node) {
-                false => format!("{node} hears of no entangled pair on a link for {timeout}, and starts again."),
-                true => format!(
+                false => text!("{node} hears of no entangled pair on a link for {timeout}, and starts again."),
+                true => text!(
                     "{node} hears of no entangled pair on a link for {timeout} by its own clock, and starts again."
                 ),
             });
@@ -82,16 +83,16 @@ impl Narrator<Msg> for Pairs {
         for (_, message) in exchange.sent() {
             match *message {
                 Msg::Swap { port } if physics.pair_in(port, 0).and(physics.pair_in(port + 1, 0)).is_none() => {
-                    step.harm(format!("{node} swaps a qubit that it no longer holds."));
+                    step.harm(text!("{node} swaps a qubit that it no longer holds."));
                 }
                 Msg::Swap { .. } => step
-                    .routine(format!("{node} holds a pair on each side, and tries to swap them into one longer pair.")),
+                    .routine(text!("{node} holds a pair on each side, and tries to swap them into one longer pair.")),
                 Msg::Deliver { port, name, frame } => match physics.pair_in(port, 0) {
-                    None => step.harm(format!("{node} delivers a qubit that it no longer holds.")),
+                    None => step.harm(text!("{node} delivers a qubit that it no longer holds.")),
                     Some(pair) if !self.spans_chain(pair) => {
-                        step.harm(format!("{node} delivers a qubit that is not entangled with the other end."))
+                        step.harm(text!("{node} delivers a qubit that is not entangled with the other end."))
                     }
-                    Some(pair) if (pair.name, pair.frame) != (name, frame) => step.harm(format!(
+                    Some(pair) if (pair.name, pair.frame) != (name, frame) => step.harm(text!(
                         "{node} delivers a qubit with the wrong name or correction, so the two ends do not match."
                     )),
                     Some(pair) => self.tell_delivery(node, pair, physics, world, step),

@@ -6,6 +6,7 @@ use crate::message::Msg;
 use faultlab_check::{Findings, Remark};
 use faultlab_core::engine::Time;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_experiment::{Count, Test};
 
 impl Recovery {
@@ -39,9 +40,12 @@ impl Recovery {
         let Some([baseline, last]) = [&whole].into_iter().chain(&self.endpoints).find(|[_, last]| is_bad(*last)) else {
             return;
         };
-        let text = format!(
+        let text = text!(
             "in the last tenth of the run, {} of {} operations failed, and {} of {} did before the first fault or release",
-            last.failed, last.all, baseline.failed, baseline.all
+            last.failed,
+            last.all,
+            baseline.failed,
+            baseline.all
         );
         match self.is_baseline_cut || baseline.failed > baseline.succeeded() {
             true => findings.unknown(RECOVERS.name, text),
@@ -55,7 +59,7 @@ impl Recovery {
         let length = tenth(world).min(end.since(Time::ZERO));
         let [before, after] = [end, world.until()].map(|end| self.ended.within(earlier(end, length)..end).succeeded());
         if after * 3 < before * 2 && Test::ANY.among(16).is_worse(Count::events(before), Count::events(after)) {
-            let why = format!(
+            let why = text!(
                 "{after} operations succeeded in the last {length} of the run, and {before} in that time before the first fault or release"
             );
             findings.unknown(RECOVERS.name, why);
@@ -71,7 +75,7 @@ impl Recovery {
             let last = Sample { all: (total.all - before[index].all).max(failed), failed };
             let expected = if baseline[index].all > 0 { baseline[index] } else { Sample::PERFECT };
             if last.is_below(expected) {
-                let why = format!("in the last tenth of the run, {failed} of {} {}", last.all, names[index]);
+                let why = text!("in the last tenth of the run, {failed} of {} {}", last.all, names[index]);
                 // A load that begins late is itself what the services must withstand, and may be refused on purpose.
                 if index == 0 && self.first_load.is_some() && !has_fault_struck(world) && self.first_release.is_none() {
                     findings.remark(Remark::note(why + "."));
@@ -84,7 +88,7 @@ impl Recovery {
         let finished = background(world)[1].all - before[1].all;
         let usual = baseline[1].all * self.last.all / (self.undisturbed as u64).max(1);
         if usual > FLUCTUATION && finished * 3 < usual {
-            let why = format!(
+            let why = text!(
                 "in the last tenth of the run, consumers finished {finished} messages; at first such a load gave {usual}"
             );
             findings.unknown(RECOVERS.name, why);

@@ -21,8 +21,9 @@ use faultlab_core::actor::Counter;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
-use faultlab_core::engine::{Span, Time};
+use faultlab_core::engine::{Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use sample::{Ended, Sample};
 
 pub(super) const RECOVERS: Property = Property {
@@ -244,13 +245,13 @@ impl Recovery {
         let Some(Pile { text, is_old, began, .. }) = pile else { return findings.reached(&RECOVERS) };
         let has_own_cause = self.has_curve || !self.batches.is_empty();
         if began == Began::InLastTenth || began == Began::Late && (has_own_cause || !self.had_time(world)) {
-            findings.unknown(RECOVERS.name, format!("only a longer run can tell: {text}"));
+            findings.unknown(RECOVERS.name, text!("only a longer run can tell: {text}"));
         } else if is_old {
-            findings.unknown(RECOVERS.name, format!("the load is too high for the capacity or for the limits, such as `prefetch` or `timeout`, even without a fault: {text}"));
+            findings.unknown(RECOVERS.name, text!("the load is too high for the capacity or for the limits, such as `prefetch` or `timeout`, even without a fault: {text}"));
         } else if !self.had_time(world) {
-            findings.unknown(RECOVERS.name, format!("the run ends too soon after the last fault: {text}"));
+            findings.unknown(RECOVERS.name, text!("the run ends too soon after the last fault: {text}"));
         } else {
-            self.fail(world, format!("the backlog still grows: {text}"), findings);
+            self.fail(world, text!("the backlog still grows: {text}"), findings);
         }
     }
 
@@ -307,7 +308,7 @@ impl Recovery {
             Some((_, why)) => findings.unknown(RECOVERS.name, why),
             None => {
                 let seen = match broken {
-                    Some((name, samples)) => format!("{name} has not recovered: ") + &self.describe(*samples, 0),
+                    Some((name, samples)) => text!("{name} has not recovered: ") + &self.describe(*samples, 0),
                     None => self.describe([self.baseline, self.last], stuck),
                 };
                 self.fail(world, seen, findings);
@@ -316,21 +317,20 @@ impl Recovery {
     }
 
     /// The run ends badly. That is a failure to recover only if something has struck the services.
-    fn fail(&self, world: &World<Msg>, seen: String, findings: &mut Findings) {
+    fn fail(&self, world: &World<Msg>, seen: Text, findings: &mut Findings) {
         if self.is_disturbed_by_settings(world) || has_fault_struck(world) {
             findings.violated(&RECOVERS, seen);
         } else {
-            findings.unknown(RECOVERS.name, format!("no fault had an effect, and yet {seen}"));
+            findings.unknown(RECOVERS.name, text!("no fault had an effect, and yet {seen}"));
         }
     }
 
-    fn describe(&self, [baseline, last]: [Sample; 2], stuck: u64) -> String {
-        let mut text =
-            format!("of {} operations in the last tenth of the run, {} succeeded", last.all, last.succeeded());
+    fn describe(&self, [baseline, last]: [Sample; 2], stuck: u64) -> Text {
+        let mut text = text!("of {} operations in the last tenth of the run, {} succeeded", last.all, last.succeeded());
         if stuck > 0 {
-            text += &format!(", and {stuck} from before that still wait");
+            text += text!(", and {stuck} from before that still wait");
         }
         let when = if self.is_baseline_cut { "just before the first fault or release" } else { "at first" };
-        text + &format!("; {when} {} of {} did", baseline.succeeded(), baseline.all)
+        text + text!("; {when} {} of {} did", baseline.succeeded(), baseline.all)
     }
 }

@@ -3,8 +3,9 @@
 use super::ACCOUNTS;
 use super::transaction::repeated_cell;
 use crate::business::{Amount, Balance, Business, Item, Ledger, Party};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
+use faultlab_core::engine::{NodeId, Text};
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 const MAX_ROWS: usize = 4;
@@ -62,17 +63,17 @@ impl Accounts {
                 is_overdrawn = true;
                 self.last_overdrawn = Some((node, item));
                 step.harm(match item {
-                    Item::Account(_) => format!("Account {item} is overdrawn by ${}.", -balance.free),
-                    Item::Till => format!("The shop's account is overdrawn by ${}.", -balance.free),
-                    Item::Product(_) | Item::Hour(_) => format!("{node} has sold more of {item} than it has."),
+                    Item::Account(_) => text!("Account {item} is overdrawn by ${}.", -balance.free),
+                    Item::Till => text!("The shop's account is overdrawn by ${}.", -balance.free),
+                    Item::Product(_) | Item::Hour(_) => text!("{node} has sold more of {item} than it has."),
                 });
             }
         }
         let surplus = self.total + in_transit - self.opening;
         let before = std::mem::replace(&mut self.surplus, surplus);
         match (before, surplus) {
-            (0, ..=-1) => step.harm(format!("The money no longer adds up: ${} is missing.", -surplus)),
-            (0, 1..) => step.harm(format!("The money no longer adds up: ${surplus} has appeared from nowhere.")),
+            (0, ..=-1) => step.harm(text!("The money no longer adds up: ${} is missing.", -surplus)),
+            (0, 1..) => step.harm(text!("The money no longer adds up: ${surplus} has appeared from nowhere.")),
             _ => {}
         }
         is_overdrawn || before != surplus
@@ -93,7 +94,7 @@ impl Accounts {
             }
         }
         for (_, item) in self.shown.iter().filter(|row| !chosen.contains(row)) {
-            step.show(ACCOUNTS, &row_name(*item), Vec::new());
+            step.show(ACCOUNTS, row_name(*item), Vec::new());
         }
         self.shown.clone_from(&chosen);
         chosen
@@ -102,7 +103,7 @@ impl Accounts {
     pub(super) fn hide(&self, step: &mut Step) {
         step.show(ACCOUNTS, "all accounts", Vec::new());
         for (_, item) in &self.shown {
-            step.show(ACCOUNTS, &row_name(*item), Vec::new());
+            step.show(ACCOUNTS, row_name(*item), Vec::new());
         }
     }
 
@@ -110,15 +111,15 @@ impl Accounts {
         let mut cells = vec![Cell::new(dollars(self.total), Ink::Plain)];
         match in_transit {
             0 => {}
-            1.. => cells.push(Cell::new(format!("${in_transit} in transit"), Ink::Pending)),
-            ..0 => cells.push(Cell::new(format!("${} credited in advance", -in_transit), Ink::Pending)),
+            1.. => cells.push(Cell::new(text!("${in_transit} in transit"), Ink::Pending)),
+            ..0 => cells.push(Cell::new(text!("${} credited in advance", -in_transit), Ink::Pending)),
         }
         cells.push(match self.surplus {
             0 if self.has_repeats => repeated_cell(),
             0 if self.is_at_risk && in_transit > 0 => Cell::new("money may be lost", Ink::Pending),
             0 => Cell::new("adds up", Ink::Done),
-            1.. => Cell::new(format!("${} too much", self.surplus), Ink::Wrong),
-            ..0 => Cell::new(format!("${} missing", -self.surplus), Ink::Wrong),
+            1.. => Cell::new(text!("${} too much", self.surplus), Ink::Wrong),
+            ..0 => Cell::new(text!("${} missing", -self.surplus), Ink::Wrong),
         });
         cells
     }
@@ -128,33 +129,33 @@ fn is_money(item: Item) -> bool {
     matches!(item, Item::Account(_) | Item::Till)
 }
 
-fn dollars(amount: Amount) -> String {
-    if amount < 0 { format!("-${}", -amount) } else { format!("${amount}") }
+fn dollars(amount: Amount) -> Text {
+    if amount < 0 { text!("-${}", -amount) } else { text!("${amount}") }
 }
 
-pub(super) fn row_name(item: Item) -> String {
+pub(super) fn row_name(item: Item) -> Text {
     match item {
-        Item::Account(_) => format!("account {item}"),
-        Item::Till => "shop's account".to_owned(),
-        Item::Product(_) => format!("product {item}"),
-        Item::Hour(_) => format!("delivery slot {item}"),
+        Item::Account(_) => text!("account {item}"),
+        Item::Till => text!("shop's account"),
+        Item::Product(_) => text!("product {item}"),
+        Item::Hour(_) => text!("delivery slot {item}"),
     }
 }
 
 /// What is available of an item, and what open transactions will take from it or add to it.
 pub(crate) fn balance_cells(item: Item, Balance { free, held, promised }: Balance) -> Vec<Cell> {
-    let amount = |amount: Amount| if is_money(item) { dollars(amount) } else { amount.to_string() };
+    let amount = |amount: Amount| if is_money(item) { dollars(amount) } else { amount.to_string().into() };
     let mut cells = vec![match free {
-        ..0 => Cell::new(format!("{}, overdrawn", amount(free)), Ink::Wrong),
-        _ if held != 0 => Cell::new(format!("{} available", amount(free)), Ink::Plain),
+        ..0 => Cell::new(text!("{}, overdrawn", amount(free)), Ink::Wrong),
+        _ if held != 0 => Cell::new(text!("{} available", amount(free)), Ink::Plain),
         _ if is_money(item) => Cell::new(dollars(free), Ink::Plain),
-        _ => Cell::new(format!("{free} left"), Ink::Plain),
+        _ => Cell::new(text!("{free} left"), Ink::Plain),
     }];
     if held != 0 {
-        cells.push(Cell::new(format!("{} reserved", amount(held)), Ink::Pending));
+        cells.push(Cell::new(text!("{} reserved", amount(held)), Ink::Pending));
     }
     if promised != 0 {
-        cells.push(Cell::new(format!("{} incoming", amount(promised)), Ink::Pending));
+        cells.push(Cell::new(text!("{} incoming", amount(promised)), Ink::Pending));
     }
     cells
 }

@@ -13,8 +13,9 @@ use super::{Amount, Balance, Business, DealId, Item, Ledger, Part};
 use accounts::Accounts;
 use faultlab_core::actor::Protocol;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
-use faultlab_core::engine::{NodeId, Span, Time};
+use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 pub(crate) const ACCOUNTS: &str = "Accounts";
@@ -29,7 +30,7 @@ const MAX_TRANSACTION_ROWS: usize = 3;
 /// All transactions of a run, each with the stage `S` that it has reached at each participant.
 pub(crate) struct Board<S> {
     title: &'static str,
-    row_name: fn(usize) -> String,
+    row_name: fn(usize) -> Text,
     /// By number, which counts from 1 in the order of their beginning.
     transactions: OrderedMap<usize, Transaction<S>>,
     numbers: OrderedMap<DealId, usize>,
@@ -55,7 +56,7 @@ pub(crate) struct Board<S> {
 }
 
 impl<S: Stage> Board<S> {
-    pub(crate) fn new(business: &Business, title: &'static str, row_name: fn(usize) -> String) -> Self {
+    pub(crate) fn new(business: &Business, title: &'static str, row_name: fn(usize) -> Text) -> Self {
         Self {
             title,
             row_name,
@@ -91,7 +92,7 @@ impl<S: Stage> Board<S> {
                 crashed.push(node);
                 self.exact_until = self.now + REFRESH_INTERVAL;
                 if self.rollbacks.insert(node, world.rollbacks(node)).unwrap_or(0) < world.rollbacks(node) {
-                    step.key(format!("In the crash, {node} loses writes that its disk had already confirmed."));
+                    step.key(text!("In the crash, {node} loses writes that its disk had already confirmed."));
                     let taken = self.transactions.values_mut().filter(|it| it.stage(node).has_taken_effect());
                     taken.for_each(|transaction| transaction.rolled_back = Some(node));
                 }
@@ -191,7 +192,7 @@ impl<S: Stage> Board<S> {
         for (node, item) in self.accounts.choose_rows(used, self.in_transit, step) {
             let balance = ledger(node).map(|ledger| ledger.balance(item));
             let cells = balance.map_or_else(Vec::new, |balance| item_cells(self, node, item, balance));
-            step.show(ACCOUNTS, &accounts::row_name(item), cells);
+            step.show(ACCOUNTS, accounts::row_name(item), cells);
         }
         true
     }
@@ -200,15 +201,15 @@ impl<S: Stage> Board<S> {
     pub(crate) fn end(&mut self, step: &mut Step) {
         step.show(self.title, "in all", vec![Cell::new("not followed any further", Ink::Pending)]);
         for number in &self.shown {
-            step.show(self.title, &(self.row_name)(*number), Vec::new());
+            step.show(self.title, (self.row_name)(*number), Vec::new());
         }
         self.accounts.hide(step);
     }
 
     fn show_transactions(&mut self, step: &mut Step) {
-        let mut summary = vec![Cell::new(format!("{} in progress", self.open.len()), Ink::Plain)];
+        let mut summary = vec![Cell::new(text!("{} in progress", self.open.len()), Ink::Plain)];
         if !self.damaged.is_empty() {
-            summary.push(Cell::new(format!("{} went wrong", self.damaged.len()), Ink::Wrong));
+            summary.push(Cell::new(text!("{} went wrong", self.damaged.len()), Ink::Wrong));
         }
         step.show(self.title, "in all", summary);
 
@@ -224,10 +225,10 @@ impl<S: Stage> Board<S> {
             }
         }
         for number in before.into_iter().filter(|number| !self.shown.contains(number)) {
-            step.show(self.title, &(self.row_name)(number), Vec::new());
+            step.show(self.title, (self.row_name)(number), Vec::new());
         }
         for transaction in self.shown.iter().filter_map(|number| self.transactions.get(number)) {
-            step.show(self.title, &(self.row_name)(transaction.number), transaction.cells());
+            step.show(self.title, (self.row_name)(transaction.number), transaction.cells());
         }
     }
 }

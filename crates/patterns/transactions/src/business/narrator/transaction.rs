@@ -1,7 +1,8 @@
 //! One transaction as a reader sees it: what it is for, how far each participant has got, and what has been told of it.
 
 use crate::business::{Amount, Change, DealId, Item, Line, Part, Totals};
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 /// How far one participant has got with a transaction, in the words of a pattern.
@@ -60,7 +61,7 @@ pub(crate) struct Transaction<S> {
     /// Whether its trouble is told even if it is not followed.
     pub(super) may_interrupt: bool,
     /// Retries would repeat these.
-    sentences: Vec<String>,
+    sentences: Vec<Text>,
 }
 
 impl<S: Stage> Transaction<S> {
@@ -114,7 +115,7 @@ impl<S: Stage> Transaction<S> {
     }
 
     /// Tells an ordinary step. After trouble it is a part of the recovery.
-    pub(crate) fn tell(&mut self, step: &mut Step, sentence: String) {
+    pub(crate) fn tell(&mut self, step: &mut Step, sentence: Text) {
         if self.is_troubled {
             self.key(step, sentence);
         } else if self.is_followed && self.is_new(&sentence) {
@@ -123,7 +124,7 @@ impl<S: Stage> Transaction<S> {
     }
 
     /// Tells an ordinary step, even of a transaction outside the sample.
-    pub(crate) fn tell_always(&mut self, step: &mut Step, sentence: String) {
+    pub(crate) fn tell_always(&mut self, step: &mut Step, sentence: Text) {
         match self.is_troubled {
             true => step.key(sentence),
             false => step.routine(sentence),
@@ -131,7 +132,7 @@ impl<S: Stage> Transaction<S> {
     }
 
     /// Tells of trouble.
-    pub(crate) fn key(&mut self, step: &mut Step, sentence: String) {
+    pub(crate) fn key(&mut self, step: &mut Step, sentence: Text) {
         if (self.is_told() || self.may_interrupt) && self.is_new(&sentence) {
             self.is_troubled = true;
             self.has_new_trouble = true;
@@ -140,12 +141,12 @@ impl<S: Stage> Transaction<S> {
     }
 
     /// Tells of trouble, even of a transaction outside the sample.
-    pub(crate) fn key_always(&mut self, step: &mut Step, sentence: String) {
+    pub(crate) fn key_always(&mut self, step: &mut Step, sentence: Text) {
         self.may_interrupt = true;
         self.key(step, sentence);
     }
 
-    pub(crate) fn harm(&mut self, step: &mut Step, sentence: String) {
+    pub(crate) fn harm(&mut self, step: &mut Step, sentence: Text) {
         if self.is_new(&sentence) {
             self.is_troubled = true;
             self.is_damaged = true;
@@ -154,7 +155,7 @@ impl<S: Stage> Transaction<S> {
     }
 
     /// Tells of a step that takes effect a second time.
-    pub(crate) fn repeat(&mut self, step: &mut Step, sentence: String) {
+    pub(crate) fn repeat(&mut self, step: &mut Step, sentence: Text) {
         self.is_repeated = true;
         self.harm(step, sentence);
     }
@@ -162,7 +163,7 @@ impl<S: Stage> Transaction<S> {
     fn is_new(&mut self, sentence: &str) -> bool {
         let is_new = self.sentences.iter().all(|told| told != sentence);
         if is_new {
-            self.sentences.push(sentence.to_owned());
+            self.sentences.push(sentence.into());
         }
         is_new
     }
@@ -185,9 +186,9 @@ impl<S: Stage> Transaction<S> {
         let client = self.client;
         let sentence = match (self.answer, self.outcome) {
             (Some(true), Some(false)) => {
-                format!("{client} believes that its request has succeeded, but it has failed.")
+                text!("{client} believes that its request has succeeded, but it has failed.")
             }
-            (Some(false), Some(true)) => format!("{client} believes that its request has failed, but it takes effect."),
+            (Some(false), Some(true)) => text!("{client} believes that its request has failed, but it takes effect."),
             _ => return,
         };
         self.harm(step, sentence);
@@ -213,17 +214,15 @@ impl<S: Stage> Transaction<S> {
 
     pub(super) fn cells(&self) -> Vec<Cell> {
         let purpose = match self.purpose() {
-            Purpose::Transfer { amount, from, to } => format!("${amount} from {from} to {to}"),
-            Purpose::Order { product, by } => format!("{by} buys {product}"),
-            Purpose::Read => "reads balances".to_owned(),
+            Purpose::Transfer { amount, from, to } => text!("${amount} from {from} to {to}"),
+            Purpose::Order { product, by } => text!("{by} buys {product}"),
+            Purpose::Read => text!("reads balances"),
         };
         let mut cells = vec![Cell::new(purpose, Ink::Plain)];
         cells.extend(self.stage_cells());
         cells.extend(self.status.clone());
         cells.extend(self.is_repeated.then(repeated_cell));
-        cells.extend(
-            self.rolled_back.map(|node| Cell::new(format!("{node} may have lost it in a crash"), Ink::Pending)),
-        );
+        cells.extend(self.rolled_back.map(|node| Cell::new(text!("{node} may have lost it in a crash"), Ink::Pending)));
         // Some damage belongs to no participant, such as a false answer to the client.
         if self.is_damaged && cells.iter().all(|cell| cell.ink != Ink::Wrong) {
             cells.push(Cell::new("went wrong", Ink::Wrong));
@@ -237,12 +236,12 @@ impl<S: Stage> Transaction<S> {
         let client = self.client;
         step.routine(match self.purpose() {
             Purpose::Transfer { amount, from, to } => {
-                format!("{client} asks to transfer ${amount} from account {from} to {to}.")
+                text!("{client} asks to transfer ${amount} from account {from} to {to}.")
             }
             Purpose::Order { product, by } => {
-                format!("{client} orders product {product}, to be paid from account {by}.")
+                text!("{client} orders product {product}, to be paid from account {by}.")
             }
-            Purpose::Read => format!("{client} asks to read the balances of some accounts."),
+            Purpose::Read => text!("{client} asks to read the balances of some accounts."),
         });
     }
 
@@ -254,7 +253,7 @@ impl<S: Stage> Transaction<S> {
             return Purpose::Order { product: line.item, by: debit.item };
         }
         let receivers: Vec<_> = lines().filter(|line| line.effect() > 0).map(|line| line.item.to_string()).collect();
-        Purpose::Transfer { amount: -debit.effect(), from: debit.item, to: receivers.join(", ") }
+        Purpose::Transfer { amount: -debit.effect(), from: debit.item, to: receivers.join(", ").into() }
     }
 }
 
@@ -263,7 +262,7 @@ pub(super) fn repeated_cell() -> Cell {
 }
 
 enum Purpose {
-    Transfer { amount: Amount, from: Item, to: String },
+    Transfer { amount: Amount, from: Item, to: Text },
     Order { product: Item, by: Item },
     Read,
 }

@@ -2,6 +2,7 @@
 
 use crate::business::narrator::{Booking, Stage};
 use faultlab_core::engine::NodeId;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink};
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -32,20 +33,20 @@ pub(super) enum Leg {
 impl Stage for Leg {
     fn cell(self, node: NodeId, _: usize) -> Cell {
         let (text, ink) = match self {
-            Self::Untouched => (format!("{node}: nothing booked"), Ink::Quiet),
-            Self::Committing => (format!("{node}: committing"), Ink::Pending),
-            Self::Debited => (format!("{node}: debited"), Ink::Done),
-            Self::Refused => (format!("{node}: refused"), Ink::Plain),
-            Self::Undone => (format!("{node}: commit undone"), Ink::Plain),
-            Self::Unpaid => (format!("{node}: not debited"), Ink::Wrong),
-            Self::InOutbox => (format!("event for {node}: in the outbox"), Ink::Pending),
-            Self::Unsent => (format!("event for {node}: only in memory"), Ink::Pending),
-            Self::Unstored => (format!("event for {node}: sent, no copy kept"), Ink::Pending),
-            Self::Erased => (format!("event for {node}: on no disk since the crash"), Ink::Pending),
-            Self::AtBroker => (format!("event for {node}: at the broker"), Ink::Pending),
-            Self::Credited => (format!("{node}: credited"), Ink::Done),
-            Self::CreditedAgain => (format!("{node}: credited more than once"), Ink::Wrong),
-            Self::Lost => (format!("event for {node}: lost"), Ink::Wrong),
+            Self::Untouched => (text!("{node}: nothing booked"), Ink::Quiet),
+            Self::Committing => (text!("{node}: committing"), Ink::Pending),
+            Self::Debited => (text!("{node}: debited"), Ink::Done),
+            Self::Refused => (text!("{node}: refused"), Ink::Plain),
+            Self::Undone => (text!("{node}: commit undone"), Ink::Plain),
+            Self::Unpaid => (text!("{node}: not debited"), Ink::Wrong),
+            Self::InOutbox => (text!("event for {node}: in the outbox"), Ink::Pending),
+            Self::Unsent => (text!("event for {node}: only in memory"), Ink::Pending),
+            Self::Unstored => (text!("event for {node}: sent, no copy kept"), Ink::Pending),
+            Self::Erased => (text!("event for {node}: on no disk since the crash"), Ink::Pending),
+            Self::AtBroker => (text!("event for {node}: at the broker"), Ink::Pending),
+            Self::Credited => (text!("{node}: credited"), Ink::Done),
+            Self::CreditedAgain => (text!("{node}: credited more than once"), Ink::Wrong),
+            Self::Lost => (text!("event for {node}: lost"), Ink::Wrong),
         };
         Cell::new(text, ink)
     }

@@ -6,6 +6,7 @@ use crate::outbox::bank::origin;
 use crate::outbox::message::Msg;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::Step;
 
 /// After so many delays of messages and disks, an event that is on no disk is no longer in the network either.
@@ -21,7 +22,7 @@ impl Transfers {
                 transfer.set(bank, Leg::Undone);
                 transfer.key(
                     step,
-                    format!("{bank} crashes before transfer {number} is on its disk, which undoes the debit."),
+                    text!("{bank} crashes before transfer {number} is on its disk, which undoes the debit."),
                 );
                 transfer.decide(false, step);
                 check_payment(transfer, step);
@@ -32,7 +33,7 @@ impl Transfers {
                 transfer.set(bank, Leg::Undone);
                 transfer.harm(
                     step,
-                    format!("{bank} loses its commit of transfer {number} in the crash, which undoes the debit."),
+                    text!("{bank} loses its commit of transfer {number} in the crash, which undoes the debit."),
                 );
                 transfer.decide(false, step);
                 check_payment(transfer, step);
@@ -46,7 +47,7 @@ impl Transfers {
                     Leg::Unsent | Leg::InOutbox if is_debit_lost => transfer.set(receiver, Leg::Untouched),
                     Leg::Unsent if node == bank => {
                         transfer.set(receiver, Leg::Lost);
-                        transfer.harm(step, format!(
+                        transfer.harm(step, text!(
                             "{bank} crashes after it has committed transfer {number}, but before it has published the event. The event is lost, so {receiver} never credits the money."
                         ));
                     }
@@ -54,7 +55,7 @@ impl Transfers {
                     Leg::AtBroker if !is_at_broker && is_in_outbox => transfer.set(receiver, Leg::InOutbox),
                     Leg::AtBroker | Leg::InOutbox if !is_at_broker && !is_in_outbox => {
                         transfer.set(receiver, Leg::Erased);
-                        transfer.key_always(step, format!(
+                        transfer.key_always(step, text!(
                             "{node} had the only stored copy of the event of transfer {number}. The event is lost, unless a copy is still in the network."
                         ));
                         self.at_risk.push_back((id, world.now()));
@@ -82,10 +83,10 @@ impl Transfers {
                 let number = transfer.number;
                 transfer.set(receiver, Leg::Lost);
                 transfer.harm(step, match leg {
-                    Leg::Erased => format!(
+                    Leg::Erased => text!(
                         "No copy of the event of transfer {number} has arrived since the crash, so {receiver} never credits the money."
                     ),
-                    _ => format!(
+                    _ => text!(
                         "The event of transfer {number} is lost on its way, and no node has a copy to send again. {receiver} never credits the money."
                     ),
                 });

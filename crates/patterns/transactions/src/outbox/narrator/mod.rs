@@ -14,6 +14,7 @@ use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 use leg::Leg;
@@ -47,7 +48,7 @@ fn receiver(transfer: &Transaction<Leg>, id: EventId) -> Option<(NodeId, Leg)> {
 impl Transfers {
     pub(super) fn new(config: &Config) -> Self {
         Self {
-            board: Board::new(&config.business, TRANSFERS, |number| format!("transfer {number}")),
+            board: Board::new(&config.business, TRANSFERS, |number| text!("transfer {number}")),
             broker: NodeId(config.business.parties()),
             publishing: config.publishing,
             publish_delay: config.publish_delay,
@@ -83,19 +84,17 @@ impl Transfers {
         let is_retry = exchange.input == Input::Timer(Timer::Scan);
         match message {
             Msg::Publish { .. } if leg == Leg::Unsent => transfer.set(receiver, Leg::Unstored),
-            Msg::Publish { .. } if is_retry => transfer.key(
-                step,
-                format!("{node} finds the event of transfer {number} still in its outbox, and publishes it."),
-            ),
+            Msg::Publish { .. } if is_retry => transfer
+                .key(step, text!("{node} finds the event of transfer {number} still in its outbox, and publishes it.")),
             Msg::Deliver { .. } if is_retry => transfer.key(
                 step,
-                format!(
+                text!(
                     "The broker has no acknowledgement from {to}, and delivers the event of transfer {number} again."
                 ),
             ),
             Msg::Delivered { .. } if exchange.has_counted(DUPLICATES_IGNORED) => transfer.key(
                 step,
-                format!("{node} finds the event of transfer {number} in its inbox, and does not credit it again."),
+                text!("{node} finds the event of transfer {number} in its inbox, and does not credit it again."),
             ),
             _ => {}
         }
@@ -117,22 +116,22 @@ impl Transfers {
             (Write::Accept { .. }, false) => {
                 transfer.set(receiver, Leg::AtBroker);
                 match payer(transfer) {
-                    Some((bank, Leg::Untouched | Leg::Committing)) => transfer.harm(step, format!(
+                    Some((bank, Leg::Untouched | Leg::Committing)) => transfer.harm(step, text!(
                         "The broker stores the event of transfer {number} for {receiver}, although {bank} has not committed the transfer yet."
                     )),
-                    _ => transfer.tell(step, format!("The broker stores the event of transfer {number} for {receiver}.")),
+                    _ => transfer.tell(step, text!("The broker stores the event of transfer {number} for {receiver}.")),
                 }
             }
             (Write::Consume { .. }, false) => {
                 transfer.set(receiver, Leg::Credited);
-                transfer.tell(step, format!("{node} receives the event of transfer {number}, and credits the money."));
+                transfer.tell(step, text!("{node} receives the event of transfer {number}, and credits the money."));
                 check_payment(transfer, step);
             }
             (Write::Consume { .. }, true) => {
                 transfer.set(receiver, Leg::CreditedAgain);
                 transfer.repeat(
                     step,
-                    format!("{node} receives the event of transfer {number} again, and credits the money again."),
+                    text!("{node} receives the event of transfer {number} again, and credits the money again."),
                 );
             }
             _ => {}
@@ -141,7 +140,7 @@ impl Transfers {
             transfer.set(receiver, Leg::Unstored);
             transfer.tell(
                 step,
-                format!("{node} deletes the event of transfer {number}, although no other node has it on disk."),
+                text!("{node} deletes the event of transfer {number}, although no other node has it on disk."),
             );
             self.at_risk.push_back((id, now));
         }
@@ -156,11 +155,11 @@ impl Transfers {
         transfer.tell(
             step,
             match self.publishing {
-                _ if receivers.is_empty() => format!("{bank} commits transfer {number}, which needs no other bank."),
-                Publishing::Outbox => format!(
+                _ if receivers.is_empty() => text!("{bank} commits transfer {number}, which needs no other bank."),
+                Publishing::Outbox => text!(
                     "{bank} commits transfer {number}, and writes its event to the outbox in the same transaction."
                 ),
-                _ => format!("{bank} commits transfer {number}, but does not store its event."),
+                _ => text!("{bank} commits transfer {number}, but does not store its event."),
             },
         );
         let first_leg = match self.publishing {
@@ -180,7 +179,7 @@ impl Transfers {
         let Some(transfer) = self.board.get_mut(deal) else { return };
         let number = transfer.number;
         transfer.set(bank, Leg::Refused);
-        transfer.tell(step, format!("{bank} refuses transfer {number}, because the account has too little money."));
+        transfer.tell(step, text!("{bank} refuses transfer {number}, because the account has too little money."));
         check_payment(transfer, step);
     }
 
@@ -189,7 +188,7 @@ impl Transfers {
             .map(|bank| (NodeId(bank), world.confirmed(NodeId(bank)).bank.outbox.len()))
             .filter(|(_, count)| *count > 0)
             .take(MAX_OUTBOX_CELLS)
-            .map(|(bank, count)| Cell::new(format!("{count} at {bank}"), Ink::Pending))
+            .map(|(bank, count)| Cell::new(text!("{count} at {bank}"), Ink::Pending))
             .collect();
         if outboxes.is_empty() {
             let text = if self.publishing == Publishing::Outbox { "empty" } else { "not used" };
@@ -198,7 +197,7 @@ impl Transfers {
         step.show(STORED, "outboxes", outboxes);
         let queue = match world.confirmed(self.broker).queue.open.len() {
             0 => Cell::new("empty", Ink::Quiet),
-            count => Cell::new(format!("{count} to deliver"), Ink::Pending),
+            count => Cell::new(text!("{count} to deliver"), Ink::Pending),
         };
         step.show(STORED, "broker's queue", vec![queue]);
     }
@@ -213,7 +212,7 @@ fn check_payment(transfer: &mut Transaction<Leg>, step: &mut Step) {
         transfer.set(bank, Leg::Unpaid);
         transfer.harm(
             step,
-            format!("{receiver} has credited transfer {number}, which {bank} has announced but not committed."),
+            text!("{receiver} has credited transfer {number}, which {bank} has announced but not committed."),
         );
     }
 }

@@ -9,6 +9,7 @@ use crate::two_phase_commit::participant::Participant;
 use crate::two_phase_commit::txn::{Txn, Why};
 use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{NodeId, Time};
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -49,24 +50,24 @@ pub(super) enum Branch {
 impl Stage for Branch {
     fn cell(self, node: NodeId, _: usize) -> Cell {
         let (text, ink) = match self {
-            Self::Unreached => (format!("{node}: not started"), Ink::Quiet),
-            Self::Alone => (format!("{node}: decides alone"), Ink::Plain),
-            Self::Repeated => (format!("{node}: done before, not again"), Ink::Plain),
-            Self::Ignored => (format!("{node}: ignores an old id"), Ink::Plain),
-            Self::Waiting => (format!("{node}: waits for a lock"), Ink::Pending),
-            Self::Locked => (format!("{node}: holds locks"), Ink::Pending),
-            Self::LockRefused => (format!("{node}: lock refused"), Ink::Plain),
-            Self::VotedNo => (format!("{node}: voted no"), Ink::Plain),
-            Self::LeftLocks => (format!("{node}: voted no, kept its locks"), Ink::Wrong),
-            Self::ReadOnly => (format!("{node}: only read"), Ink::Done),
-            Self::InDoubt { is_pre_committed: false, .. } => (format!("{node}: voted yes, in doubt"), Ink::Pending),
-            Self::InDoubt { .. } => (format!("{node}: pre-committed"), Ink::Pending),
-            Self::Blocked => (format!("{node}: voted yes, blocked"), Ink::Wrong),
-            Self::Committing => (format!("{node}: committing"), Ink::Pending),
-            Self::Committed => (format!("{node}: committed"), Ink::Done),
-            Self::Aborted => (format!("{node}: aborted"), Ink::Plain),
-            Self::Lost => (format!("{node}: aborted"), Ink::Wrong),
-            Self::Forgotten { .. } => (format!("{node}: vote lost"), Ink::Wrong),
+            Self::Unreached => (text!("{node}: not started"), Ink::Quiet),
+            Self::Alone => (text!("{node}: decides alone"), Ink::Plain),
+            Self::Repeated => (text!("{node}: done before, not again"), Ink::Plain),
+            Self::Ignored => (text!("{node}: ignores an old id"), Ink::Plain),
+            Self::Waiting => (text!("{node}: waits for a lock"), Ink::Pending),
+            Self::Locked => (text!("{node}: holds locks"), Ink::Pending),
+            Self::LockRefused => (text!("{node}: lock refused"), Ink::Plain),
+            Self::VotedNo => (text!("{node}: voted no"), Ink::Plain),
+            Self::LeftLocks => (text!("{node}: voted no, kept its locks"), Ink::Wrong),
+            Self::ReadOnly => (text!("{node}: only read"), Ink::Done),
+            Self::InDoubt { is_pre_committed: false, .. } => (text!("{node}: voted yes, in doubt"), Ink::Pending),
+            Self::InDoubt { .. } => (text!("{node}: pre-committed"), Ink::Pending),
+            Self::Blocked => (text!("{node}: voted yes, blocked"), Ink::Wrong),
+            Self::Committing => (text!("{node}: committing"), Ink::Pending),
+            Self::Committed => (text!("{node}: committed"), Ink::Done),
+            Self::Aborted => (text!("{node}: aborted"), Ink::Plain),
+            Self::Lost => (text!("{node}: aborted"), Ink::Wrong),
+            Self::Forgotten { .. } => (text!("{node}: vote lost"), Ink::Wrong),
         };
         Cell::new(text, ink)
     }
@@ -151,7 +152,7 @@ pub(super) fn check_decision(
 ) {
     let number = transaction.number;
     if [Some(abort_cell(coordinator)), Some(crashed_cell(coordinator))].contains(&transaction.status) {
-        transaction.harm(step, format!(
+        transaction.harm(step, text!(
             "{node} commits transaction {number}, although {coordinator} has logged no decision to commit it. So the transaction counts as aborted, but takes effect."
         ));
     }
@@ -171,16 +172,16 @@ pub(super) fn check_atomicity(transaction: &mut Transaction<Branch>, coordinator
             transaction.set(node, Branch::Forgotten { is_committed: true });
             transaction.harm(
                 step,
-                format!("Transaction {number} is committed, but {node} has lost it and does not carry out its part."),
+                text!("Transaction {number} is committed, but {node} has lost it and does not carry out its part."),
             );
         } else if has_changes && matches!(branch, Branch::Aborted | Branch::VotedNo | Branch::LockRefused) {
             transaction.set(node, Branch::Lost);
             transaction.harm(
                 step,
                 match committed {
-                    Some(other) => format!("{other} has committed transaction {number}, but {node} has aborted it."),
+                    Some(other) => text!("{other} has committed transaction {number}, but {node} has aborted it."),
                     None => {
-                        format!("{coordinator} has declared transaction {number} committed, but {node} has aborted it.")
+                        text!("{coordinator} has declared transaction {number} committed, but {node} has aborted it.")
                     }
                 },
             );

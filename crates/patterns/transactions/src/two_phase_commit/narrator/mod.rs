@@ -14,9 +14,10 @@ use crate::business::{Balance, Item, Part, Party};
 use branch::Branch;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::actor::{Exchange, Input};
-use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 use faultlab_scenario::{Narrator, finished_exchange};
 use std::collections::VecDeque;
@@ -37,7 +38,7 @@ pub(super) struct Votes {
 
 impl Votes {
     pub(super) fn new(config: &Config) -> Self {
-        let board = Board::new(&config.business, TRANSACTIONS, |number| format!("transaction {number}"));
+        let board = Board::new(&config.business, TRANSACTIONS, |number| text!("transaction {number}"));
         Self {
             config: config.clone(),
             board,
@@ -53,7 +54,7 @@ impl Votes {
     }
 
     /// Says why, if a coordinator that has lost its disk begins a transaction under an id about which a participant is still in doubt.
-    fn clash_of_ids(&self, world: &World<Msg>) -> Option<String> {
+    fn clash_of_ids(&self, world: &World<Msg>) -> Option<Text> {
         let (node, exchange) = finished_exchange(world)?;
         let coordinator = world.actor::<Coordinator>(node).filter(|_| world.rollbacks(node) > 0)?;
         if !matches!(exchange.input, Input::Message { message: Msg::Begin { .. }, .. }) {
@@ -62,7 +63,7 @@ impl Votes {
         let begun = coordinator.touched().iter().filter(|txn| coordinator.active.contains(**txn));
         begun.filter_map(|txn| self.board.get(txn.deal())).find_map(|earlier| {
             let (number, participant) = (earlier.number, earlier.find(Branch::is_in_doubt)?);
-            Some(format!(
+            Some(text!(
                 "{node} gives a new transaction the id of transaction {number}, about which {participant} is still in doubt. Messages no longer tell the two apart, so the tables end here."
             ))
         })
@@ -95,9 +96,7 @@ impl Votes {
                     let number = transaction.number;
                     transaction.tell(
                         step,
-                        format!(
-                            "This is a retry of its last request, which {node} begins anew as transaction {number}."
-                        ),
+                        text!("This is a retry of its last request, which {node} begins anew as transaction {number}."),
                     );
                 }
             }
@@ -113,7 +112,7 @@ impl Votes {
                 None if is_abort => abort(transaction, node, matches!(exchange.input, Input::Timer(_)), step),
                 Some(Stage::Committing) if !is_logged => transaction.status = Some(unlogged_cell(node)),
                 None | Some(Stage::Committing) => transaction.status = Some(commit_cell(node)),
-                Some(_) => transaction.status = Some(Cell::new(format!("{node}: no decision yet"), Ink::Pending)),
+                Some(_) => transaction.status = Some(Cell::new(text!("{node}: no decision yet"), Ink::Pending)),
             }
         }
     }
@@ -126,14 +125,13 @@ impl Votes {
             if is_own && transaction.outcome.is_none() && transaction.status != status {
                 transaction.status = status;
                 let number = transaction.number;
-                transaction
-                    .key(step, format!("{node} crashes before it has logged a decision on transaction {number}."));
+                transaction.key(step, text!("{node} crashes before it has logged a decision on transaction {number}."));
             } else if is_own
                 && transaction.outcome == Some(true)
                 && (transaction.status == Some(unlogged_cell(node))
                     || world.rollbacks(node) > 0 && transaction.find(Branch::is_in_doubt).is_some())
             {
-                transaction.status = Some(Cell::new(format!("{node}: commit, which it may have lost"), Ink::Plain));
+                transaction.status = Some(Cell::new(text!("{node}: commit, which it may have lost"), Ink::Plain));
             }
         }
     }
@@ -153,7 +151,7 @@ impl Votes {
             transaction.outcome = Some(true);
             transaction.status = Some(commit_cell(node));
             let number = transaction.number;
-            transaction.tell(step, format!("{node} decides to commit transaction {number}, and logs the decision."));
+            transaction.tell(step, text!("{node} decides to commit transaction {number}, and logs the decision."));
         } else {
             transaction.set(node, Branch::Committed);
         }
@@ -171,29 +169,29 @@ fn end_alone(transaction: &mut Transaction<Branch>, node: NodeId, is_committed: 
         step,
         match is_committed {
             true => {
-                format!("{node} is the only participant of transaction {number}, and has committed it without a vote.")
+                text!("{node} is the only participant of transaction {number}, and has committed it without a vote.")
             }
             false => {
-                format!("{node} is the only participant of transaction {number}, and has aborted it without a vote.")
+                text!("{node} is the only participant of transaction {number}, and has aborted it without a vote.")
             }
         },
     );
 }
 
 fn commit_cell(coordinator: NodeId) -> Cell {
-    Cell::new(format!("{coordinator}: commit"), Ink::Done)
+    Cell::new(text!("{coordinator}: commit"), Ink::Done)
 }
 
 fn unlogged_cell(coordinator: NodeId) -> Cell {
-    Cell::new(format!("{coordinator}: decision not on disk yet"), Ink::Pending)
+    Cell::new(text!("{coordinator}: decision not on disk yet"), Ink::Pending)
 }
 
 fn crashed_cell(coordinator: NodeId) -> Cell {
-    Cell::new(format!("{coordinator}: crashed, no decision"), Ink::Plain)
+    Cell::new(text!("{coordinator}: crashed, no decision"), Ink::Plain)
 }
 
 fn abort_cell(coordinator: NodeId) -> Cell {
-    Cell::new(format!("{coordinator}: abort"), Ink::Plain)
+    Cell::new(text!("{coordinator}: abort"), Ink::Plain)
 }
 
 fn abort(transaction: &mut Transaction<Branch>, node: NodeId, is_timeout: bool, step: &mut Step) {
@@ -201,17 +199,17 @@ fn abort(transaction: &mut Transaction<Branch>, node: NodeId, is_timeout: bool, 
     transaction.outcome = Some(false);
     transaction.status = Some(abort_cell(node));
     match transaction.find(|branch| matches!(branch, Branch::Waiting | Branch::Ignored)) {
-        _ if !is_timeout => transaction.tell(step, format!("{node} aborts transaction {number}.")),
+        _ if !is_timeout => transaction.tell(step, text!("{node} aborts transaction {number}.")),
         Some(participant) if transaction.stage(participant) == Branch::Ignored => transaction.key(
             step,
-            format!("{participant} takes the id of transaction {number} for an old one and does not answer, so {node} times out and aborts it."),
+            text!("{participant} takes the id of transaction {number} for an old one and does not answer, so {node} times out and aborts it."),
         ),
         Some(participant) => transaction.key(
             step,
-            format!("Transaction {number} still waits for a lock at {participant}, so {node} times out and aborts it."),
+            text!("Transaction {number} still waits for a lock at {participant}, so {node} times out and aborts it."),
         ),
         None => transaction
-            .key(step, format!("Not all participants answer in time, so {node} aborts transaction {number}.")),
+            .key(step, text!("Not all participants answer in time, so {node} aborts transaction {number}.")),
     }
 }
 
@@ -228,12 +226,12 @@ fn account_cells(board: &Board<Branch>, world: &World<Msg>, node: NodeId, item: 
     if let Some(holder) = participant.locks().held().find_map(claimant) {
         let is_stuck = matches!(holder.stage(node), Branch::Blocked | Branch::LeftLocks);
         let ink = if is_stuck { Ink::Wrong } else { Ink::Pending };
-        cells.push(Cell::new(format!("locked by transaction {}", holder.number), ink));
+        cells.push(Cell::new(text!("locked by transaction {}", holder.number), ink));
     }
     match participant.locks().waiting().filter_map(claimant).collect::<Vec<_>>()[..] {
         [] => {}
-        [waiter] => cells.push(Cell::new(format!("transaction {} waits", waiter.number), Ink::Pending)),
-        ref waiters => cells.push(Cell::new(format!("{} transactions wait", waiters.len()), Ink::Pending)),
+        [waiter] => cells.push(Cell::new(text!("transaction {} waits", waiter.number), Ink::Pending)),
+        ref waiters => cells.push(Cell::new(text!("{} transactions wait", waiters.len()), Ink::Pending)),
     }
     cells
 }

@@ -11,6 +11,7 @@ use crate::two_phase_commit::txn::Txn;
 use faultlab_core::actor::{Effect, Exchange, Input};
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 use faultlab_scenario::drawing::{Cell, Ink, Step};
 
 impl Votes {
@@ -56,7 +57,7 @@ impl Votes {
                     && matches!(exchange.input, Input::Message { from, .. } if from == coordinator)
                 {
                     transaction.status = Some(match transaction.outcome {
-                        Some(true) => Cell::new(format!("{coordinator}: commit, but later answers abort"), Ink::Wrong),
+                        Some(true) => Cell::new(text!("{coordinator}: commit, but later answers abort"), Ink::Wrong),
                         _ => abort_cell(coordinator),
                     });
                 }
@@ -70,7 +71,7 @@ impl Votes {
         }
         self.follow_locals(node, exchange, step);
         if exchange.input == Input::Start && !participant.doubts.is_empty() {
-            step.key(format!(
+            step.key(text!(
                 "{node} restarts, and finds a yes vote without a decision in its log. It is in doubt again."
             ));
         }
@@ -103,7 +104,7 @@ impl Votes {
             let number = transaction.number;
             transaction.key(
                 step,
-                format!(
+                text!(
                     "{node} has already carried out the request of transaction {number}, so it only repeats its answer."
                 ),
             );
@@ -130,7 +131,7 @@ impl Votes {
         if is_over && takes_work(txn, exchange) {
             if is_working {
                 self.late_work.insert((node, txn));
-                transaction.key_always(step, format!(
+                transaction.key_always(step, text!(
                     "The work of transaction {number} reaches {node} late. {node} takes it for new, and asks for locks that nobody needs."
                 ));
             }
@@ -142,8 +143,7 @@ impl Votes {
         // If it has voted yes on the late work, it is in doubt like any other.
         let is_dropped = self.late_work.remove(&(node, txn)) && !world.node(node).disk().branches.contains(txn);
         if is_dropped {
-            transaction
-                .key(step, format!("{node} drops the late work of transaction {number}, and releases its locks."));
+            transaction.key(step, text!("{node} drops the late work of transaction {number}, and releases its locks."));
         }
         is_dropped
     }
@@ -173,17 +173,17 @@ impl Votes {
         match (input, self.config.phases) {
             (Input::Timer(_), _) if is_blocked && holds_locks => {
                 transaction.set(node, Branch::Blocked);
-                transaction.harm(step, format!(
+                transaction.harm(step, text!(
                     "{node} is blocked: {coordinator} is down, and nobody tells it how transaction {number} ends. Its locks keep other transactions out."
                 ));
             }
-            (Input::Timer(_), Phases::Two) if holds_locks => transaction.key(step, format!(
+            (Input::Timer(_), Phases::Two) if holds_locks => transaction.key(step, text!(
                 "{node} has voted yes on transaction {number}, but hears no decision. It may neither commit nor abort, so it keeps its locks."
             )),
             (Input::Timer(_), _) => transaction
-                .key(step, format!("{node} hears no decision on transaction {number}, and asks for it.")),
+                .key(step, text!("{node} hears no decision on transaction {number}, and asks for it.")),
             (Input::Message { from, message: Msg::Inquire { .. } }, _) => transaction
-                .key(step, format!("{from} asks {node} about transaction {number}, but {node} is in doubt too.")),
+                .key(step, text!("{from} asks {node} about transaction {number}, but {node} is in doubt too.")),
             _ => {}
         }
     }
@@ -203,14 +203,14 @@ impl Votes {
             } else if !is_logged && world.rollbacks(node) > 0 && (before.is_in_doubt() || before == Branch::Committing)
             {
                 transaction.set(node, Branch::Forgotten { is_committed: false });
-                transaction.key(step, format!("{node} has lost its yes vote on transaction {number} in the crash."));
+                transaction.key(step, text!("{node} has lost its yes vote on transaction {number} in the crash."));
                 check_atomicity(transaction, coordinator, step);
             } else if !is_logged
                 && (before.is_in_doubt() || matches!(before, Branch::Waiting | Branch::Locked | Branch::Committing))
             {
                 transaction.set(node, Branch::Aborted);
                 transaction
-                    .key(step, format!("{node} crashes with no vote on its disk, and forgets transaction {number}."));
+                    .key(step, text!("{node} crashes with no vote on its disk, and forgets transaction {number}."));
                 check_atomicity(transaction, coordinator, step);
             }
         }
@@ -231,34 +231,34 @@ fn tell_change(
         return tell_end_of_doubt(transaction, node, after == Branch::Committing, input, step);
     }
     match (after, obstacle) {
-        (Branch::Waiting, Some(holder)) => transaction.key(step, format!(
+        (Branch::Waiting, Some(holder)) => transaction.key(step, text!(
             "Transaction {number} waits at {node}. It needs a lock that is held by transaction {holder}, which is still in doubt."
         )),
-        (Branch::LockRefused, Some(holder)) => transaction.key(step, format!(
+        (Branch::LockRefused, Some(holder)) => transaction.key(step, text!(
             "{node} refuses transaction {number}. It needs a lock that is held by transaction {holder}, which is still in doubt."
         )),
-        (Branch::Waiting, _) => transaction.tell(step, format!("Transaction {number} waits for a lock at {node}.")),
+        (Branch::Waiting, _) => transaction.tell(step, text!("Transaction {number} waits for a lock at {node}.")),
         (Branch::LockRefused, _) => {
-            transaction.tell(step, format!("{node} refuses transaction {number}, because another one holds a lock that it needs."));
+            transaction.tell(step, text!("{node} refuses transaction {number}, because another one holds a lock that it needs."));
         }
-        (Branch::Locked, _) if before == Branch::Waiting && transaction.outcome.is_none() => transaction.tell(step, format!("Transaction {number} gets its locks at {node}.")),
-        (Branch::Ignored, _) => transaction.key(step, format!(
+        (Branch::Locked, _) if before == Branch::Waiting && transaction.outcome.is_none() => transaction.tell(step, text!("Transaction {number} gets its locks at {node}.")),
+        (Branch::Ignored, _) => transaction.key(step, text!(
             "{node} ignores transaction {number}, because it takes its id for that of an earlier transaction."
         )),
         (Branch::VotedNo, _) => {
-            transaction.tell(step, format!("{node} votes no on transaction {number}, because too little is available."));
+            transaction.tell(step, text!("{node} votes no on transaction {number}, because too little is available."));
         }
         (Branch::LeftLocks, _) => {
-            transaction.harm(step, format!("{node} votes no on transaction {number}, but does not release its locks."));
+            transaction.harm(step, text!("{node} votes no on transaction {number}, but does not release its locks."));
         }
         (Branch::InDoubt { .. }, _) if before.is_in_doubt() => {
-            transaction.tell(step, format!("{node} learns that all have voted yes on transaction {number}, and pre-commits."));
+            transaction.tell(step, text!("{node} learns that all have voted yes on transaction {number}, and pre-commits."));
         }
         // This changes its role, which needs a reason even outside the sample. A restart has a sentence of its own.
         (Branch::InDoubt { .. }, _) if *input != Input::Start => transaction
-            .tell_always(step, format!("{node} votes yes on transaction {number}, and is in doubt until it hears the decision.")),
+            .tell_always(step, text!("{node} votes yes on transaction {number}, and is in doubt until it hears the decision.")),
         (Branch::Aborted, _) if matches!(input, Input::Timer(_)) => transaction
-            .key(step, format!("{node} is not asked for its vote on transaction {number} in time, so it aborts it and releases its locks.")),
+            .key(step, text!("{node} is not asked for its vote on transaction {number} in time, so it aborts it and releases its locks.")),
         _ => {}
     }
 }
@@ -274,19 +274,19 @@ fn tell_end_of_doubt(
     match (input, commits) {
         (Input::Message { from, .. }, true) => transaction.tell_always(
             step,
-            format!("{from} tells {node} to commit transaction {number}. {node} commits, and releases its locks."),
+            text!("{from} tells {node} to commit transaction {number}. {node} commits, and releases its locks."),
         ),
         (Input::Message { from, .. }, false) => transaction.tell_always(
             step,
-            format!("{from} tells {node} to abort transaction {number}. {node} aborts, and releases its locks."),
+            text!("{from} tells {node} to abort transaction {number}. {node} aborts, and releases its locks."),
         ),
         (_, true) => transaction.key_always(
             step,
-            format!("{node} stops waiting for the decision, and commits transaction {number} on its own."),
+            text!("{node} stops waiting for the decision, and commits transaction {number} on its own."),
         ),
         (_, false) => transaction.key_always(
             step,
-            format!("{node} stops waiting for the decision, and aborts transaction {number} on its own."),
+            text!("{node} stops waiting for the decision, and aborts transaction {number} on its own."),
         ),
     }
 }

@@ -10,6 +10,7 @@ use faultlab_check::Findings;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 impl Promises {
     /// A participant that had not voted could still get the transaction, so only the end of the run shows that it is lost there.
@@ -19,9 +20,9 @@ impl Promises {
                 |place: &&Place| place.ever == Some(Decision::Commit) || place.state.is_some_and(State::in_doubt);
             let mut parties = seen.branches.iter().filter(commits).map(|place| NodeId(place.party));
             let Some(node) = seen.without_vote.filter(|node| parties.all(|party| party != *node)) else { continue };
-            let text = format!("{txn} is committed, but not at {}", world.name(node));
+            let text = text!("{txn} is committed, but not at {}", world.name(node));
             if seen.acknowledged {
-                findings.violated(&SURVIVAL, format!("{text}, although its client was told so"));
+                findings.violated(&SURVIVAL, text!("{text}, although its client was told so"));
             }
             if seen.branches.iter().any(|place| place.ever == Some(Decision::Commit)) {
                 findings.violated(&ATOMICITY, text);
@@ -36,7 +37,7 @@ impl Promises {
                 Answer::Committed { txn, seen: looked } => {
                     findings.reached(&DONE);
                     if let Some(text) = self.receipts.saw(*id, looked.as_deref()) {
-                        findings.violated(&LOOKS, format!("{txn}: {text}"));
+                        findings.violated(&LOOKS, text!("{txn}: {text}"));
                     }
                     if let Some(seen) = self.txns.get_mut(*txn) {
                         seen.acknowledged = true;
@@ -44,13 +45,13 @@ impl Promises {
                             let name = world.name(NodeId(place.party));
                             findings.violated(
                                 &SURVIVAL,
-                                format!("{name} has lost {txn}, which was reported to its client as committed"),
+                                text!("{name} has lost {txn}, which was reported to its client as committed"),
                             );
                         }
                     }
                 }
                 Answer::Aborted(Why::Refused(refusal)) if refusal.free >= refusal.needed.into() => {
-                    findings.violated(&TOLD, format!("a deal was refused, and it was covered: {refusal}"));
+                    findings.violated(&TOLD, text!("a deal was refused, and it was covered: {refusal}"));
                 }
                 Answer::Aborted(_) | Answer::Unknown => {}
             }

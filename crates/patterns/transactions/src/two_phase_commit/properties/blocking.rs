@@ -8,6 +8,7 @@ use crate::two_phase_commit::{CONCLUDED, Phases};
 use faultlab_check::Findings;
 use faultlab_core::engine::{NodeId, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// How many delays of messages and disks a transaction holds its locks for.
 const STEPS: u64 = 24;
@@ -31,12 +32,11 @@ impl Promises {
                 let place = places.and_then(|places| places.iter().find(|place| place.party == node.0));
                 match place.and_then(|place| place.since).map(|since| world.now().since(since)) {
                     _ if !participant.knows(txn) => {
-                        findings
-                            .violated(&BLOCKED, format!("{name} has forgotten {txn}, but still locks {item} for it"));
+                        findings.violated(&BLOCKED, text!("{name} has forgotten {txn}, but still locks {item} for it"));
                     }
                     Some(age) if age > too_long && has_settled => {
                         is_blocked = true;
-                        findings.violated(&BLOCKED, format!("{name} has locked {item} for {txn} for {age}"));
+                        findings.violated(&BLOCKED, text!("{name} has locked {item} for {txn} for {age}"));
                     }
                     Some(age) if !can_be_late && age > world.slowest_ever().times(STEPS) => {
                         findings.untested(

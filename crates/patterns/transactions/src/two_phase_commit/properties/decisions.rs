@@ -10,6 +10,7 @@ use crate::two_phase_commit::txn::{Decision, Txn};
 use faultlab_check::Findings;
 use faultlab_core::engine::NodeId;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 impl Promises {
     /// From now on the transaction is committed, and what is still held for it is as good as done.
@@ -31,7 +32,7 @@ impl Promises {
             let name = &world.info(*participant).name;
             // Three phases let a participant abort after a timeout.
             if has_withdrawn && self.phases == Phases::Three {
-                findings.violated(&ATOMICITY, format!("{txn} is aborted at {name} and committed by its coordinator"));
+                findings.violated(&ATOMICITY, text!("{txn} is aborted at {name} and committed by its coordinator"));
             } else if !state.is_some_and(|state| state.in_doubt() || state == State::Committed) {
                 without_vote.push((has_withdrawn, name, *participant));
             }
@@ -39,8 +40,8 @@ impl Promises {
         // One that has withdrawn may only have learned that another never voted.
         let Some((has_withdrawn, name, participant)) = without_vote.into_iter().min() else { return };
         let text = match has_withdrawn {
-            true => format!("{txn} is committed, but {name} has aborted it after voting yes"),
-            false => format!("{txn} is committed, but {name} has not voted yes, or has lost its vote"),
+            true => text!("{txn} is committed, but {name} has aborted it after voting yes"),
+            false => text!("{txn} is committed, but {name} has not voted yes, or has lost its vote"),
         };
         findings.violated(&EVERY_VOTE, text);
         seen.without_vote = Some(participant);

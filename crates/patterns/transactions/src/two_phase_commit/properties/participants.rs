@@ -13,6 +13,7 @@ use faultlab_check::Findings;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 impl Promises {
     pub(super) fn participant(&mut self, world: &World<Msg>, node: NodeId, findings: &mut Findings) {
@@ -86,7 +87,7 @@ impl Promises {
                 let clash = books.holds().find(|(deal, held)| *deal != txn.deal() && conflict(held, &lines));
                 if let Some((other, _)) = clash {
                     let name = &world.info(node).name;
-                    findings.violated(&EXCLUDE, format!("{} and {txn} both hold {lines:?} at {name}", Txn(other.0)));
+                    findings.violated(&EXCLUDE, text!("{} and {txn} both hold {lines:?} at {name}", Txn(other.0)));
                 }
             }
             Some(State::Committed) => self.committed(world, node, txn, place, findings),
@@ -96,8 +97,7 @@ impl Promises {
         let acknowledged = |seen: &Seen| seen.acknowledged;
         if now.is_none() && before.is_some_and(State::in_doubt) && self.txns.get(txn).is_some_and(acknowledged) {
             let name = &world.info(node).name;
-            findings
-                .violated(&SURVIVAL, format!("{name} has lost {txn}, which was reported to its client as committed"));
+            findings.violated(&SURVIVAL, text!("{name} has lost {txn}, which was reported to its client as committed"));
         }
     }
 
@@ -105,16 +105,14 @@ impl Promises {
         let name = &world.info(node).name;
         let Some(seen) = self.txns.get_mut(txn) else { return };
         if seen.branches[place].ever.replace(Decision::Commit) == Some(Decision::Abort) {
-            findings.violated(&FINAL, format!("{name} had aborted {txn} and now commits it"));
+            findings.violated(&FINAL, text!("{name} had aborted {txn} and now commits it"));
         }
         if let Some(other) = seen.branches.iter().find(|other| other.ever == Some(Decision::Abort)) {
             let other = &world.info(NodeId(other.party)).name;
-            findings.violated(&ATOMICITY, format!("{txn} is committed at {name} and aborted at {other}"));
+            findings.violated(&ATOMICITY, text!("{txn} is committed at {name} and aborted at {other}"));
         } else if seen.refused && !seen.decided {
-            findings.violated(
-                &ATOMICITY,
-                format!("{txn} is committed at {name}, but its coordinator has logged no commit"),
-            );
+            findings
+                .violated(&ATOMICITY, text!("{txn} is committed at {name}, but its coordinator has logged no commit"));
         }
         self.decide(world, txn, findings);
     }
@@ -131,17 +129,17 @@ impl Promises {
         let name = &world.info(node).name;
         let Some(seen) = self.txns.get_mut(txn) else { return };
         if seen.branches[place].ever.replace(Decision::Abort) == Some(Decision::Commit) {
-            findings.violated(&FINAL, format!("{name} had committed {txn} and now aborts it"));
+            findings.violated(&FINAL, text!("{name} had committed {txn} and now aborts it"));
         }
         seen.branches[place].has_withdrawn |= before.is_some_and(State::in_doubt);
         let committed = seen.branches.iter().find(|other| other.ever == Some(Decision::Commit));
         if seen.acknowledged {
-            findings.violated(&SURVIVAL, format!("{name} aborts {txn}, which was reported to its client as committed"));
+            findings.violated(&SURVIVAL, text!("{name} aborts {txn}, which was reported to its client as committed"));
         }
         if seen.decided {
-            let at = |other: &Place| format!("at {}", world.info(NodeId(other.party)).name);
+            let at = |other: &Place| text!("at {}", world.info(NodeId(other.party)).name);
             let by = committed.map_or_else(|| "by its coordinator".into(), at);
-            findings.violated(&ATOMICITY, format!("{txn} is aborted at {name} and committed {by}"));
+            findings.violated(&ATOMICITY, text!("{txn} is aborted at {name} and committed {by}"));
         }
         let others = seen.branches.iter().any(|other| other.party != node.0 && other.ever == Some(Decision::Abort));
         // A crash amounts to an abort, but no participant can know that before the coordinator is back.
@@ -149,7 +147,7 @@ impl Promises {
         let is_secret = !world.is_up(coordinator) && seen.orphaned_in == Some(world.incarnation(coordinator));
         let entitled = (seen.refused && !is_secret) || others || self.phases == Phases::Three;
         if before.is_some_and(State::in_doubt) && !entitled && !gave_up(world, self.parties, txn) {
-            findings.violated(&BINDS, format!("{name} voted yes for {txn} and aborts it without a decision"));
+            findings.violated(&BINDS, text!("{name} voted yes for {txn} and aborts it without a decision"));
         }
     }
 

@@ -4,7 +4,7 @@ import { html, set } from '../graph/elements.js';
 import { amount, latency, SIGNS } from '../graph/words.js';
 import { familyName } from '../run/families.js';
 import { T } from '../text/strings.js';
-import { recognised } from '../text/gettext.js';
+import { said } from '../text/gettext.js';
 
 /** @typedef {import('./geometry.js').Point} Point */
 /** @typedef {import('./stage.js').Layout} Layout */
@@ -95,7 +95,7 @@ export class Calls {
       const tone = service.tone[this.slice];
       // Users who all wait have no failures yet, and are not well.
       const allWait = target.client && service.requests[this.slice] > 0 && service.ok[this.slice] + service.failed[this.slice] === 0;
-      const caption = down ? T.down : SIGNS[tone] + (allWait ? T.cluster.noAnswers : recognised('services', service.caption[this.slice]));
+      const caption = down ? T.down : SIGNS[tone] + (allWait ? T.cluster.noAnswers : said(service.caption[this.slice], 'services'));
       const queue = service.queue[this.slice];
       const p99 = target.client ? service.p99[this.slice] : null;
       const shown = [caption, queue, pips, p99].join();

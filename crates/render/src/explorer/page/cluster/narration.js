@@ -1,6 +1,6 @@
 // What a pattern says about its own run: its tables, its sentences and the nodes that are unwell. Times are nanoseconds. Nothing here draws.
 import { NONE } from '../run/kinds.js';
-import { recognised } from '../text/gettext.js';
+import { said } from '../text/gettext.js';
 
 /** @typedef {{series: number} | 'plain' | 'quiet' | 'wrong' | 'pending' | 'done'} Ink */
 /** @typedef {{text: string, ink: Ink, expires?: number}} Cell */
@@ -43,9 +43,9 @@ export class Narration {
     for (const trouble of troubles) append(this.troubles, trouble.node, trouble);
   }
 
-  /** One of its texts in the reader's language. A short form of another pattern could fit too, so each has its own topic. @param {string} text */
+  /** One of its texts in the reader's language. Each pattern has its own topic. @param {string} text */
   words(text) {
-    return recognised(`narration of ${this.pattern}`, text);
+    return said(text, `narration of ${this.pattern}`);
   }
 
   /** The last rows of its key events. */

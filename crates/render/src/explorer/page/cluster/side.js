@@ -5,7 +5,7 @@ import { ServicePicture } from './pictures/service.js';
 import { SlotsPicture } from './pictures/slots.js';
 import { TablesPicture } from './pictures/tables.js';
 import { button, html } from '../graph/elements.js';
-import { afterName } from '../graph/words.js';
+import { said } from '../text/gettext.js';
 import { moment } from '../run/numbers.js';
 import { T } from '../text/strings.js';
 
@@ -51,7 +51,7 @@ export class Side {
     else if (pattern === 'shards') this.pictures.push(new SlotsPicture(scene, colours.palette));
     if (service) this.pictures.push(service);
     const events = hasEvents ? [html('section', { class: 'cv-chronicle' }, html('h3', {}, T.cluster.keyEvents), this.events)] : [];
-    const cause = causes.length > 0 ? [html('section', {}, html('h3', {}, T.cluster.cause), ...causes.map(({ text }) => html('p', { class: 'cv-cause' }, text.split(' ')[0] + afterName(text))))] : [];
+    const cause = causes.length > 0 ? [html('section', {}, html('h3', {}, T.cluster.cause), ...causes.map(({ text }) => html('p', { class: 'cv-cause' }, said(text, 'services'))))] : [];
     this.element.replaceChildren(...this.pictures.map(({ element }) => element), ...cause, this.state, ...events);
     this.listed = NaN;
   }

@@ -2,7 +2,7 @@
 import { neighbour } from './data.js';
 import { html, set, svg } from './elements.js';
 import { SIGNS, WORDS } from './words.js';
-import { recognised } from '../text/gettext.js';
+import { said } from '../text/gettext.js';
 
 /** @typedef {import('./data.js').Graph} Graph */
 /** @typedef {import('./data.js').Point} Point */
@@ -84,9 +84,9 @@ export class Picture {
     this.boxes.forEach(({ group, caption }, place) => {
       const service = nodes[place];
       const tone = service.tone[slice];
-      const label = `${service.name}: ${recognised('services', service.caption[slice])}${tone === 'healthy' ? '' : `, ${WORDS.keys[tone]}`}`;
+      const label = `${service.name}: ${said(service.caption[slice], 'services')}${tone === 'healthy' ? '' : `, ${WORDS.keys[tone]}`}`;
       set(group, { class: `service ${tone}`, 'aria-label': label, 'aria-checked': String(place === node), tabindex: place === node ? 0 : -1 });
-      caption.textContent = SIGNS[tone] + recognised('services', service.caption[slice]);
+      caption.textContent = SIGNS[tone] + said(service.caption[slice], 'services');
     });
     for (const { call, group, title } of this.calls) {
       const [sent, failed] = [call.requests[slice], call.failed[slice]];

@@ -4,7 +4,7 @@ import { addressOf, choiceOf, during, faultsIn, perSecond, slices } from './data
 import { button, html, set } from './elements.js';
 import { Picture } from './picture.js';
 import { amount, seconds, SIGNS, WORDS, afterName } from './words.js';
-import { recognised } from '../text/gettext.js';
+import { said } from '../text/gettext.js';
 
 /** More causes would push the picture out of sight. */
 const CAUSES = 3;
@@ -64,7 +64,7 @@ export class GraphView {
     const [users, service] = [graph.nodes[0], graph.nodes[node]];
     const when = WORDS.during(...during(graph, slice));
     const faults = faultsIn(graph, slice);
-    const facts = [WORDS.users(users.failed[slice], users.failed[slice] + users.ok[slice]), ...(faults.length > 0 ? [WORDS.faults(faults.map((fault) => recognised('faults', fault)))] : [])];
+    const facts = [WORDS.users(users.failed[slice], users.failed[slice] + users.ok[slice]), ...(faults.length > 0 ? [WORDS.faults(faults.map((fault) => said(fault, 'faults')))] : [])];
     this.moment.replaceChildren(html('b', {}, when), ...facts.map((fact) => ` · ${fact}`));
     this.slider.value = String(slice);
     set(this.slider, { 'aria-valuetext': when });
@@ -72,7 +72,7 @@ export class GraphView {
     const errors = service.errors.filter(([, counts]) => counts[slice] > 0).map(([kind, counts]) => `${amount(counts[slice])} ${kind}`);
     const tone = service.tone[slice];
     this.details.replaceChildren(
-      html('p', {}, html('span', { class: `tone ${tone}` }, SIGNS[tone] + recognised('services', service.caption[slice])), ' ', WORDS.errors(errors)),
+      html('p', {}, html('span', { class: `tone ${tone}` }, SIGNS[tone] + said(service.caption[slice], 'services')), ' ', WORDS.errors(errors)),
       ...charts(graph, this.choice));
     this.picture.show(this.choice);
     if (change.node !== undefined) this.picture.reveal(node);

@@ -1,5 +1,5 @@
 // The texts of the call graph.
-import { recognised, t } from '../text/gettext.js';
+import { said, t } from '../text/gettext.js';
 
 /** A number with at most three digits that matter, or a whole one. @param {number} number */
 export function amount(number) {
@@ -18,7 +18,7 @@ export function seconds(nanos) {
 
 /** A cause in words, without the name of the service that it begins with. @param {string} text */
 export function afterName(text) {
-  return ` ${recognised('services', text.slice(text.indexOf(' ') + 1))}`;
+  return ` ${said(text, 'services').slice(text.indexOf(' ')).trimStart()}`;
 }
 
 /** The sign of each tone, for readers who cannot tell the colours apart. */

@@ -5,7 +5,7 @@ import { moment } from '../run/numbers.js';
 import { nameOf, seenAt } from '../run/words.js';
 import { eventPart } from '../view/hash.js';
 import { T } from '../text/strings.js';
-import { recognised, translated } from '../text/gettext.js';
+import { said, translated } from '../text/gettext.js';
 
 /**
  * The verdict as a badge. One run is judged by what its scenario expects; of two runs side by side, readers want to know which one breaks.
@@ -51,7 +51,7 @@ function beyondTheTrace({ head, run, violations }) {
   if (head.left_out.by_trace === 0) return [];
   const recorded = new Set(violations.map((row) => nameOf(run, row)));
   const missing = (head.summary.properties ?? []).filter((one) => one.standing === 'broken' && !recorded.has(one.name));
-  return missing.slice(0, 6).map((one) => card(one.name, T.breaksAt(moment(one.at_ns, 1e6), T.statusOfBreak[one.status]), recognised('violations', one.seen ?? '')));
+  return missing.slice(0, 6).map((one) => card(one.name, T.breaksAt(moment(one.at_ns, 1e6), T.statusOfBreak[one.status]), said(one.seen ?? '', 'violations')));
 }
 
 /** What was not as the scenario expects although nothing broke: the reason why the run failed. */

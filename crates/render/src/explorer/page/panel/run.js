@@ -7,7 +7,7 @@ import { faultWords } from '../run/words.js';
 import { blameWords } from '../run/blame.js';
 import { NONE } from '../run/kinds.js';
 import { T } from '../text/strings.js';
-import { recognised, translated } from '../text/gettext.js';
+import { said, translated } from '../text/gettext.js';
 
 /** @param {HTMLElement} parent @param {import('../app/page.js').Page} page */
 export function showRun(parent, page) {
@@ -69,8 +69,8 @@ function property(page, { name, claim, standing, status, at_ns: at, record, seen
   return h('div.property', {},
     h('div.head', {}, h('b', {}, name), h('span.standing', { class: untested && status === 'met' ? 'ignored' : look }, word)),
     h('div.muted.small', {}, withCode(translated(claim))),
-    untested && h('div.small', {}, withCode(recognised('violations', untested))),
-    seen && h('div.small', {}, T.seen(recognised('violations', seen))),
+    untested && h('div.small', {}, withCode(said(untested, 'violations'))),
+    seen && h('div.small', {}, T.seen(said(seen, 'violations'))),
     blamed.map((weak) => h('div.small', {}, withCode(blameWords(weak)))),
     row !== NONE && h('button.linklike', { onclick: () => page.showViolation(row) }, isHindsight(page.model.run, row) ? T.showAll : T.showBreak));
 }

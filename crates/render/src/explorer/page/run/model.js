@@ -1,4 +1,5 @@
 // A run with everything that is derived from it.
+import { keepTemplates } from '../text/gettext.js';
 import { decode } from './decode.js';
 import { crowdOf, familiesOf, fold } from './families.js';
 import { keysOf } from './filter.js';
@@ -16,6 +17,8 @@ export class Model {
     const run = decode(bytes);
     this.run = run;
     this.head = run.head;
+    keepTemplates(run.head.summary.templates);
+    keepTemplates(run.head.summary.graph?.templates);
     const { lanes, faults } = lanesOf(run);
     this.lanes = lanes;
     this.faults = faults;

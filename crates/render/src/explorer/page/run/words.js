@@ -2,7 +2,7 @@
 import { NONE, OUTCOME_NAMES, PASSAGE, WHAT } from './kinds.js';
 import { span } from './numbers.js';
 import { T } from '../text/strings.js';
-import { recognised } from '../text/gettext.js';
+import { said } from '../text/gettext.js';
 
 /** The text with the names of nodes in place of their numbers: `#3` becomes `n4`. */
 export function named(text, nodes) {
@@ -21,12 +21,12 @@ export function faultWords(text, nodes) {
   const [before, after = []] = text.split(' -> ').map((side) => side.split(/[ ,:]/));
   const senders = before.slice(before.findLastIndex((word) => !names.has(word)) + 1).join(' ');
   const receivers = after.slice(0, [...after, ''].findIndex((word) => !names.has(word))).join(' ');
-  let said = recognised('faults', text);
-  if (senders === receivers && senders.includes(' ')) said = said.replace(`${senders} -> ${senders}`, () => (senders === all ? links : within(senders)));
+  let words = said(text, 'faults');
+  if (senders === receivers && senders.includes(' ')) words = words.replace(`${senders} -> ${senders}`, () => (senders === all ? links : within(senders)));
   if (servers.split(' ').length >= 3 && text.includes(servers)) {
-    said = said.replaceAll(all, T.allNodes).replaceAll(servers, T.allServers).replace(`${T.allServers} (${T.allServers})`, T.allServers);
+    words = words.replaceAll(all, T.allNodes).replaceAll(servers, T.allServers).replace(`${T.allServers} (${T.allServers})`, T.allServers);
   }
-  return said.replace(' <-> ', ' ↔ ').replace(' -> ', ' → ');
+  return words.replace(' <-> ', ' ↔ ').replace(' -> ', ' → ');
 }
 
 /** A record's text, with names. @param {import('./decode.js').Run} run @param {number} row */
@@ -36,7 +36,7 @@ export function textOf(run, row) {
 
 /** What was seen at a violation. @param {import('./decode.js').Run} run @param {number} row */
 export function seenAt(run, row) {
-  return recognised('violations', textOf(run, row));
+  return run.text[row] === NONE ? '' : named(said(run.texts.get(run.text[row]), 'violations'), run.head.nodes);
 }
 
 /** A place among the head's names as a text. */
@@ -87,14 +87,14 @@ export function words(run, row) {
 /** What records of a kind say besides their texts and names, for the search. @param {number} what */
 export function verb(what) {
   const W = T.words;
-  const said = {
+  const verbs = {
     [WHAT.START]: W.starts, [WHAT.SEND]: W.sends('', ''), [WHAT.DELIVER]: W.gets('', ''), [WHAT.DROP]: W.drops('', '', ''), [WHAT.TIMER]: W.timer(''),
     [WHAT.INVOKE]: W.asked(''), [WHAT.RETURN]: W.answers(''), [WHAT.WRITE]: W.writes(''), [WHAT.SYNC]: W.synced(1), [WHAT.ROLE]: W.becomes(''),
     [WHAT.NOTE]: W.counts('', ''), [WHAT.FAULT_BEGIN]: W.faultBegins(''), [WHAT.FAULT_END]: W.faultEnds(''), [WHAT.CRASH]: W.crashes(0),
     [WHAT.PAUSE]: W.paused, [WHAT.RESUME]: W.resumes, [WHAT.TORN_WRITE]: W.torn, [WHAT.CLOCK_STEP]: W.clockStep(''), [WHAT.PANIC]: W.panics(''),
     [WHAT.VIOLATION]: W.violation('', ''),
   };
-  return said[what] ?? '';
+  return verbs[what] ?? '';
 }
 
 /** What the network does with a message, if that is worth a word. @param {number} number One of `PASSAGE`. */

@@ -2,21 +2,27 @@
 // Every other page has none, and a text without an entry stays English.
 
 /**
- * @typedef {[english: string, translation: string]} Entry Both may have the placeholders `{0}`, `{1}` and so on.
+ * @typedef {string | [template: string, ...values: unknown[]]} Tree A text of the simulator. Its values are trees too.
  * @typedef {'faults' | 'services' | 'violations' | 'cures' | `narration of ${string}` | 'studies' | 'grades' | 'lab'} Topic
- * @typedef {{ translations?: Map<string, string>, sentenceForms?: Partial<Record<Topic, Entry[]>>[] }} Catalogues
+ * @typedef {{ translations?: Map<string, string> }} Catalogues Entries may have the placeholders `{0}`, `{1}` and so on.
  */
 
 const catalogues = /** @type {Catalogues} */ (globalThis);
-/** A longer text is no sentence of the simulator. */
-const LONGEST = 2000;
+
+/** The texts that the simulator has put together, by their English. The latest come last. @type {Map<string, Tree>} */
+const trees = new Map();
+/** More than any run has. */
+const MAX_TREES = 200_000;
+
+/** A word may mean different things in different topics, so each has its own entries. @param {Topic} topic @param {string} english */
+export const keyOf = (topic, english) => `${topic}\u0004${english.trim()}`;
 
 /** Chinese has a space before a name or a number, but none before a Chinese word. @param {string} form @param {unknown[]} values */
 function filled(form, values) {
   const pieces = form.split(/\{(\d+)\}/).map((piece, place) => (place % 2 === 1 ? String(values[Number(piece)]) : piece));
   return pieces.reduce((text, piece) => {
     const seam = `${text.slice(-2)}\n${piece.slice(0, 2)}`;
-    if (/\p{sc=Han} \n\p{sc=Han}/u.test(seam)) return text.trimEnd() + piece;
+    if (/\p{sc=Han} \n\p{sc=Han}|。 \n./u.test(seam)) return text.trimEnd() + piece;
     return /\p{sc=Han}\n \p{sc=Han}/u.test(seam) ? text + piece.trimStart() : text + piece;
   });
 }
@@ -32,32 +38,47 @@ export function translated(text) {
   return catalogues.translations?.get(text.trim().replace(/[ \t\r\n]+/g, ' ')) ?? text;
 }
 
-/**
- * A sentence that the simulator has made of a form and values. The first form of the topic that fits is taken, and again for each value.
- * @param {Topic} topic @param {string} text @returns {string}
- */
-export function recognised(topic, text) {
-  if (text.length > LONGEST) return text;
-  for (const [english, translation] of catalogues.sentenceForms?.flatMap((forms) => forms[topic] ?? []) ?? []) {
-    const values = valuesIn(text, english);
-    const isCode = (/** @type {number} */ place) => english.includes(`\`{${place}}\``);
-    if (!values || values.some((value, place) => isCode(place) && value.includes('`'))) continue;
-    return filled(translation, values.map((value, place) => (value === text || isCode(place) ? value : recognised(topic, value))));
+/** Keeps the templates that have come with a result, for `said`. @param {Tree[]} [templates] */
+export function keepTemplates(templates = []) {
+  if (!catalogues.translations) return;
+  for (const tree of templates) {
+    const english = englishOf(tree);
+    trees.delete(english);
+    trees.set(english, tree);
   }
-  return text;
+  for (const english of trees.keys()) {
+    if (trees.size <= MAX_TREES) break;
+    trees.delete(english);
+  }
 }
 
-/** What a text has in place of a form's placeholders, or null. A regular expression could take very long. @param {string} text @param {string} form */
-function valuesIn(text, form) {
-  const [first, ...parts] = form.split(/\{\d+\}/);
-  if (!text.startsWith(first)) return null;
-  const values = [];
-  let from = first.length;
-  for (const [place, part] of parts.entries()) {
-    const to = place === parts.length - 1 ? text.length - part.length : text.indexOf(part, from);
-    if (to < from || !text.startsWith(part, to)) return null;
-    values.push(text.slice(from, to));
-    from = to + part.length;
-  }
-  return from === text.length ? values : null;
+/** A text of the simulator in the reader's language. @param {Tree} text Its English, or its tree. @param {Topic[]} topics @returns {string} */
+export function said(text, ...topics) {
+  return catalogues.translations ? translatedTree(trees.get(/** @type {string} */ (text)) ?? text, topics) : englishOf(text);
+}
+
+/** @param {Tree} tree @param {Topic[]} topics @returns {string} */
+function translatedTree(tree, topics) {
+  const [english, ...values] = typeof tree === 'string' ? [tree] : tree;
+  const form = topics.map((topic) => catalogues.translations?.get(keyOf(topic, english))).find((found) => found !== undefined) ?? english;
+  if (values.length === 0) return form;
+  const parts = /** @type {Tree[]} */ (values).map((value, index) => (english.includes(`\`{${index}}\``) ? englishOf(value) : translatedTree(value, topics)));
+  return isList(english) ? parts.reduce((all, part) => filled(form, [all, part])) : filled(form, parts);
+}
+
+/** @param {Tree} tree @returns {string} */
+function englishOf(tree) {
+  if (typeof tree === 'string') return tree;
+  const [template, ...values] = tree;
+  const parts = /** @type {Tree[]} */ (values).map(englishOf);
+  return isList(template) ? parts.join(template.slice(3, -3)) : template.replace(/\{(\d+)\}/g, (_, index) => parts[index]);
+}
+
+/** Such a template joins any number of values. @param {string} template */
+const isList = (template) => /^\{0\}[^{]*\{1\}$/.test(template);
+
+/** The entries of some topics, for a module that translates by itself. @param {Topic[]} topics */
+export function entriesOf(...topics) {
+  const starts = topics.map((topic) => keyOf(topic, ''));
+  return [...catalogues.translations ?? []].flatMap(([key, translation]) => starts.filter((start) => key.startsWith(start)).map((start) => [key.slice(start.length), translation]));
 }

@@ -8,8 +8,9 @@ use crate::log::producer::Producer;
 use crate::log::protocol::disk::{Phase, Transaction};
 use crate::log::protocol::{Msg, Offset, Partition, Timer};
 use faultlab_check::Task;
-use faultlab_core::engine::NodeId;
+use faultlab_core::engine::{NodeId, Text};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 /// The name of a task says how far it has got, so a task that makes progress is a new one.
 pub(crate) fn unfinished(world: &World<Msg>) -> Vec<Task> {
@@ -26,7 +27,7 @@ fn unfinished_except(world: &World<Msg>, open: &[(u32, Transaction)]) -> Vec<Tas
     let (config, mut tasks) = (config(world), Vec::new());
     for partition in 0..config.partitions {
         let Some(watermark) = replication(world, partition, &mut tasks) else {
-            tasks.push(Task::new(config.controller(), format!("has no leader for t-{partition}")));
+            tasks.push(Task::new(config.controller(), text!("has no leader for t-{partition}")));
             continue;
         };
         let committed = (config.consumers > 0).then(|| world.confirmed(config.coordinator()).committed(partition));
@@ -35,7 +36,7 @@ fn unfinished_except(world: &World<Msg>, open: &[(u32, Transaction)]) -> Vec<Tas
         if let Some(offset) = committed.filter(|offset| *offset < watermark && !is_held_back) {
             tasks.push(Task::new(
                 config.coordinator(),
-                format!("waits for the group to pass offset {offset} of t-{partition}"),
+                text!("waits for the group to pass offset {offset} of t-{partition}"),
             ));
         }
     }
@@ -43,12 +44,11 @@ fn unfinished_except(world: &World<Msg>, open: &[(u32, Transaction)]) -> Vec<Tas
         let disk = world.confirmed(config.coordinator());
         let is_due = |id: u32, state: Transaction| state.phase != Phase::Empty && !open.contains(&(id, state));
         for (id, state) in disk.transactions.iter().filter(|(id, state)| is_due(**id, **state)) {
-            tasks
-                .push(Task::new(config.coordinator(), format!("has not ended transaction {} of id {id}", state.epoch)));
+            tasks.push(Task::new(config.coordinator(), text!("has not ended transaction {} of id {id}", state.epoch)));
         }
         let outside = |node: &NodeId| disk.group.member(*node).is_none() || world.node(*node).role() != "consumer";
         let outside = (0..config.consumers).map(|place| config.consumer(place)).filter(outside);
-        tasks.extend(outside.map(|node| Task::new(node, "waits to join the group".into())));
+        tasks.extend(outside.map(|node| Task::new(node, "waits to join the group")));
     }
     tasks
 }
@@ -74,14 +74,14 @@ fn replication(world: &World<Msg>, partition: Partition, tasks: &mut Vec<Task>) 
     let (leader, log) = (state.leader?, |broker| world.node(broker).disk().log(partition));
     let watermark = watermark(world, partition)?;
     if watermark < log(leader).end().offset && state.isr.len() >= config.min_isr() {
-        tasks.push(Task::new(leader, format!("has not committed offset {watermark} of t-{partition}")));
+        tasks.push(Task::new(leader, text!("has not committed offset {watermark} of t-{partition}")));
     }
     for broker in config.replicas(partition).map(NodeId) {
         let end = log(broker).end();
         if end != log(leader).end() {
-            tasks.push(Task::new(broker, format!("has copied t-{partition} up to {end}")));
+            tasks.push(Task::new(broker, text!("has copied t-{partition} up to {end}")));
         } else if !state.isr.contains(broker.0) {
-            tasks.push(Task::new(broker, format!("waits to join the ISR of t-{partition}")));
+            tasks.push(Task::new(broker, text!("waits to join the ISR of t-{partition}")));
         }
     }
     Some(watermark)
@@ -96,23 +96,23 @@ pub(super) fn unanswered(world: &World<Msg>) -> Vec<Task> {
     world.ids().filter_map(task).collect()
 }
 
-fn proposal(world: &World<Msg>, node: NodeId) -> Option<String> {
+fn proposal(world: &World<Msg>, node: NodeId) -> Option<Text> {
     let broker = world.actor::<Broker>(node)?;
     let mut led = broker.replicas().filter(|replica| replica.state.leader == Some(node));
     let replica = led.find(|replica| broker.settled_leaders().all(|settled| settled.partition != replica.partition))?;
-    Some(format!("waits for the controller in version {} of t-{}", replica.state.version, replica.partition))
+    Some(text!("waits for the controller in version {} of t-{}", replica.state.version, replica.partition))
 }
 
-fn rebalance(world: &World<Msg>, node: NodeId) -> Option<String> {
+fn rebalance(world: &World<Msg>, node: NodeId) -> Option<Text> {
     world
         .actor::<Coordinator>(node)?
         .rebalances()
-        .then(|| format!("is ending generation {}", world.node(node).disk().group.number))
+        .then(|| text!("is ending generation {}", world.node(node).disk().group.number))
 }
 
-fn zombie(world: &World<Msg>, node: NodeId) -> Option<String> {
+fn zombie(world: &World<Msg>, node: NodeId) -> Option<Text> {
     let producer = world.actor::<Producer>(node)?;
     let (session, (op, _)) = producer.session.zip(producer.oldest())?;
     let mut ids = world.confirmed(config(world).coordinator()).transactions.values();
-    ids.all(|state| state.session != session).then(|| format!("works on {op} without a transactional id"))
+    ids.all(|state| state.session != session).then(|| text!("works on {op} without a transactional id"))
 }

@@ -15,6 +15,7 @@ use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::trace::Outcome;
 use faultlab_core::engine::{NodeId, Span, Time};
 use faultlab_core::sim::World;
+use faultlab_core::text;
 
 const SERVED: Property = Property::always(
     "served-when-healthy",
@@ -97,7 +98,7 @@ impl Service {
                 let name = &world.info(*producer).name;
                 findings.violated(
                     &SERVED,
-                    format!("{name} has waited for more than {bound} without any fault, now for {op}"),
+                    text!("{name} has waited for more than {bound} without any fault, now for {op}"),
                 );
             }
         }
@@ -108,7 +109,7 @@ impl Service {
         if let Some((node, partition, offset)) = before.unread.iter().find(|old| self.last.unread.contains(old)) {
             let name = &world.info(*node).name;
             findings
-                .violated(&SERVED, format!("{name} does not get offset {offset} of t-{partition}, which is committed"));
+                .violated(&SERVED, text!("{name} does not get offset {offset} of t-{partition}, which is committed"));
         }
     }
 
@@ -117,7 +118,7 @@ impl Service {
         if let Some(place) = before.counts.iter().zip(&self.last.counts).position(|(old, new)| old != new) {
             let name = self.watched[place].name;
             findings
-                .violated(&STABLE, format!("`{name}` has risen although nothing had gone wrong for {}", self.settled));
+                .violated(&STABLE, text!("`{name}` has risen although nothing had gone wrong for {}", self.settled));
         }
     }
 }
