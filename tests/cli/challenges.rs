@@ -168,6 +168,8 @@ fn a_reader_starts_fails_and_solves_a_challenge_in_an_empty_folder() {
     // The playground sends this request, and gets the same grade.
     let printed = place.run(&["challenge", "check", &file, "--json"]).exits(code::PASSED).out;
     let request = json!({ "do": "challenge", "challenge": text_of(FIRST), "answer": solution }).to_string();
-    let answered = Simulator::new(ALL).answer(&request, &mut |_| true);
-    assert_eq!(serde_json::from_str::<Value>(&printed).unwrap(), serde_json::from_str::<Value>(&answered).unwrap());
+    let mut answered: Value = Simulator::new(ALL).answer(&request, &mut |_| true).parse().unwrap();
+    let templates = answered.as_object_mut().unwrap().remove("templates").unwrap();
+    assert_eq!(templates, json!([["Solved: all goals are met with {0} unseen seeds.", "10"]]));
+    assert_eq!(serde_json::from_str::<Value>(&printed).unwrap(), answered);
 }

@@ -109,7 +109,9 @@ fn a_guided_sweep_cannot_keep_to_a_nemesis() {
 /// The change shows in no run, so only the bytes of the file can tell.
 #[test]
 fn parts_that_ran_different_programs_are_not_merged() {
-    let place = place(SERVICE);
+    // Without faults, the service never reaches its statement.
+    let scenario = SCENARIO.replace("'test-succeeds'", "'test-succeeds', 'workload-is-tested'");
+    let place = Place::with(&[("s.toml", &scenario), ("store.sh", SERVICE)]);
     let part = |part| place.run(&["sweep", "s.toml", "--seeds", "2", "--mix", "calm", "--part", part]).exits(PASSED);
     part("1/2");
     part("2/2");
