@@ -68,6 +68,21 @@ test('a visitor passes the warm-up, and finds answer and progress again', async 
   assert.equal(await page.locator('main [data-lesson=passed]').first().innerText(), 'warm-up');
 });
 
+test('a Chinese page has the task, a failing case, the hints and the quiz in Chinese', async (t) => {
+  const page = await newPage(t);
+  await page.goto(`${server.url}zh-CN/lessons/locks.html`);
+  await page.locator('.lab-exercise').waitFor();
+  assert.match(await page.locator('.cm-content:visible').innerText(), /\p{sc=Han}/u);
+  await click(page, '检查');
+  await page.locator('.lab-checks[data-state=failed]').waitFor();
+  await page.getByRole('button', { name: /^提示/ }).click();
+  for (const part of [page.locator('.lab-checks'), page.locator('form fieldset').first()]) {
+    const text = await part.innerText();
+    assert.match(text, /\p{sc=Han}/u);
+    assert.doesNotMatch(text, /[a-z]+ [a-z]+ [a-z]+/);
+  }
+});
+
 test('the answers and the progress that version 0.4.0 kept in the browser open', async (t) => {
   const page = await newPage(t);
   const { storage } = JSON.parse(read('tests/cli/stored/0.4.0/browser.json'));
