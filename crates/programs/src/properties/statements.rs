@@ -184,19 +184,19 @@ pub(super) struct Statements {
 
 impl Statements {
     fn read_line(&mut self, id: NodeId, line: &str, world: &World<Msg>, findings: &mut Findings) {
-        let node = world.name(id);
         for found in statements(line) {
             match found {
                 Ok(statement) => {
                     self.checked_at = self.checked_at.max(statement.is_check().then_some(world.now()));
-                    self.take(id, node, statement, findings);
+                    self.take(id, statement, world, findings);
                 }
-                Err(cure) => unreadable(format!("{node} printed `{}`; {cure}", excerpt(line)), findings),
+                Err(cure) => unreadable(format!("{} printed `{}`; {cure}", world.name(id), excerpt(line)), findings),
             }
         }
     }
 
-    fn take(&mut self, id: NodeId, node: &str, statement: Statement, findings: &mut Findings) {
+    fn take(&mut self, id: NodeId, statement: Statement, world: &World<Msg>, findings: &mut Findings) {
+        let node = world.name(id);
         let Statement { mut name, claim, kind, holds, detail } = statement;
         // The messages of two assertions may differ only in what a name leaves out.
         let is_message = ![ALWAYS, SOMETIMES].contains(&claim.as_str());

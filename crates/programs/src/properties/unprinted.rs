@@ -10,49 +10,106 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) static SCANNER: SourceScanner = SourceScanner::new(checks_in);
 
 const MARK: &str = "faultlab: ";
+const QUOTES: [char; 3] = ['"', '\'', '`'];
 
 /// In compiled code, nothing shows where a string ends.
 const MAX_STATEMENT: usize = 160;
 
-/// The `always` statements in some code that a passing run prints too, each by the start of its name.
-/// That is empty if the name comes from a variable.
+/// A function with such a name is taken for a helper, wherever it is defined.
+const HELPERS: [&str; 2] = ["always", "Always"];
+
+/// The checks in some code that a passing run prints too.
+///
+/// A statement is given by the start of its name, which is empty if that comes from a variable.
+/// A call that passes a name to such a statement is given as `helper("name")`.
 fn checks_in(code: &[u8]) -> Vec<String> {
-    let check_at = |start: usize| {
-        let before = code[memrchr(b'\n', &code[..start]).map_or(0, |end| end + 1)..start].trim_ascii_start();
-        let rest = &code[start + MARK.len()..];
-        let rest = String::from_utf8_lossy(&rest[..rest.len().min(MAX_STATEMENT)]);
-        let line = rest.lines().next()?;
+    let mut checks = Vec::new();
+    let mut helpers = BTreeSet::from(HELPERS.map(String::from));
+    for (start, line) in lines_from(code, MARK) {
+        let line = &line[MARK.len()..];
         let words = line.to_lowercase();
-        let is_comment = before.starts_with(b"#") || before.starts_with(b"//");
         // The kind may be a placeholder.
-        let may_be_always = words.starts_with("always") || words.starts_with(['{', '%', '$']);
-        let is_only_for_failures = words.contains("false") && !words.contains("true");
-        (may_be_always && !is_comment && !is_only_for_failures).then(|| literal_name(line).unwrap_or_default().into())
-    };
-    memmem::find_iter(code, MARK).filter_map(check_at).collect()
+        if (words.starts_with("always") || words.starts_with(['{', '%', '$'])) && may_hold(&words) {
+            let name = literal_name(line).unwrap_or_default();
+            helpers.extend(name.is_empty().then(|| helper_around(&code[..start], line)).flatten());
+            checks.push(name.into());
+        }
+    }
+    for helper in helpers {
+        let opening = format!("{helper}(");
+        for (start, line) in lines_from(code, &opening) {
+            let is_whole = code[..start].last().is_none_or(|byte| !is_in_word(char::from(*byte)));
+            let quoted = line[opening.len()..].strip_prefix(QUOTES).filter(|_| is_whole);
+            let parts = quoted.and_then(|rest| rest.split_once(QUOTES));
+            if let Some((name, _)) = parts.filter(|(name, rest)| name.chars().all(is_in_name) && may_hold(rest)) {
+                checks.push(format!("{opening}\"{name}\")"));
+            }
+        }
+    }
+    checks
+}
+
+/// Each place of `start` outside of comments, and its line from there on.
+fn lines_from<'c>(code: &'c [u8], start: &'c str) -> impl Iterator<Item = (usize, String)> + 'c {
+    memmem::find_iter(code, start).filter_map(|at| {
+        let before = code[memrchr(b'\n', &code[..at]).map_or(0, |end| end + 1)..at].trim_ascii_start();
+        let rest = String::from_utf8_lossy(&code[at..code.len().min(at + start.len() + MAX_STATEMENT)]);
+        let is_comment = before.starts_with(b"#") || before.starts_with(b"//");
+        rest.lines().next().filter(|_| !is_comment).map(|line| (at, line.into()))
+    })
+}
+
+/// A passing run never prints what can only be false.
+fn may_hold(statement: &str) -> bool {
+    let words = statement.to_lowercase();
+    !words.contains("false") || words.contains("true")
+}
+
+fn is_in_word(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
+}
+
+fn is_in_name(character: char) -> bool {
+    is_in_word(character) || "-.".contains(character)
+}
+
+/// The function that is defined last in `before`, if its first parameter is the name in the statement.
+fn helper_around(before: &[u8], statement: &str) -> Option<String> {
+    let words = |text| str::split(text, |it| !is_in_word(it) && it != '%').filter(|it| !it.is_empty());
+    let start = ["def ", "function "].iter().filter_map(|keyword| memmem::rfind(before, keyword.as_bytes())).max()?;
+    let definition = String::from_utf8_lossy(&before[start..before.len().min(start + MAX_STATEMENT)]);
+    let mut signature = words(&definition).skip(1).filter(|word| *word != "self");
+    let (function, parameter) = (signature.next()?, signature.next()?);
+    let variable = words(statement).skip(1).find(|word| !word.starts_with('%'))?;
+    (variable == parameter).then(|| function.into())
 }
 
 /// The name in `always NAME`, if a quote or a value shows that it is a part of the same string.
 fn literal_name(statement: &str) -> Option<&str> {
     let rest = statement.strip_prefix("always")?;
     let rest = [" ", "\", \"", "', '"].iter().find_map(|separator| rest.strip_prefix(separator))?;
-    let (name, after) = rest.split_at(rest.find(|it: char| !it.is_alphanumeric() && !"-_.".contains(it))?);
+    let (name, after) = rest.split_at(rest.find(|it| !is_in_name(it))?);
     let is_value = |value: &str| value.starts_with("true") || !value.starts_with(|it: char| it.is_ascii_alphabetic());
-    (after.starts_with(['"', '\'', '`']) || after.strip_prefix(' ').is_some_and(is_value)).then_some(name)
+    (after.starts_with(QUOTES) || after.strip_prefix(' ').is_some_and(is_value)).then_some(name)
 }
+
+/// Checks, each with the first file that had it, and the nodes that have loaded it.
+type Loaded = BTreeMap<String, (String, BTreeSet<NodeId>)>;
 
 /// Compares the checks that each node has loaded with those that it has printed.
 #[derive(Default)]
 pub(super) struct Unprinted {
-    /// The start of each check's name, with the first file that had it, and the nodes that have loaded it.
-    loaded: BTreeMap<String, (String, BTreeSet<NodeId>)>,
+    /// The start of each statement's name.
+    statements: Loaded,
+    calls: Loaded,
     printed: BTreeSet<(NodeId, &'static str)>,
 }
 
 impl Unprinted {
     pub(super) fn load(&mut self, node: NodeId, file: &str, checks: &[String]) {
         for check in checks {
-            self.loaded.entry(check.clone()).or_insert_with(|| (file.into(), BTreeSet::new())).1.insert(node);
+            let loaded = if check.ends_with(')') { &mut self.calls } else { &mut self.statements };
+            loaded.entry(check.clone()).or_insert_with(|| (file.into(), BTreeSet::new())).1.insert(node);
         }
     }
 
@@ -62,19 +119,33 @@ impl Unprinted {
 
     /// One sentence for each check that no line has come from. Several nodes may share a file, so one of them is enough.
     pub(super) fn gaps(&self) -> Vec<String> {
-        let origin = |(node, name): &(NodeId, &str)| {
-            let longest_first = self.loaded.iter().rev();
-            longest_first.filter(|(_, (_, nodes))| nodes.contains(node)).find(|(check, _)| name.starts_with(*check))
-        };
-        let heard: BTreeSet<&String> = self.printed.iter().filter_map(origin).map(|(check, _)| check).collect();
-        let gap = |(check, (file, _)): (&String, &(String, _))| {
-            let statement = format!("{MARK}always {check}");
+        let gap = |file: &str, statement: &str| {
             format!(
                 "`{file}` has the statement `{}`, which was never printed; check that the run reaches it, and that no runner or logger holds it back",
                 statement.trim_end()
             )
         };
-        self.loaded.iter().filter(|(check, _)| !heard.contains(check)).map(gap).collect()
+        let statements = self.unheard_statements().map(|(name, file)| gap(file, &format!("{MARK}always {name}")));
+        statements.chain(self.unheard_calls().map(|(call, file)| gap(file, call))).collect()
+    }
+
+    fn unheard_statements(&self) -> impl Iterator<Item = (&String, &String)> {
+        let origin = |(node, name): &(NodeId, &str)| {
+            let longest_first = self.statements.iter().rev();
+            longest_first.filter(|(_, (_, nodes))| nodes.contains(node)).find(|(check, _)| name.starts_with(*check))
+        };
+        let heard: BTreeSet<&String> = self.printed.iter().filter_map(origin).map(|(check, _)| check).collect();
+        self.statements.iter().filter(move |(check, _)| !heard.contains(check)).map(|(check, (file, _))| (check, file))
+    }
+
+    /// On a node without a statement that takes its name from a variable, such a call is of another function.
+    fn unheard_calls(&self) -> impl Iterator<Item = (&String, &String)> {
+        let unheard = self.calls.iter().filter(|(call, (_, nodes))| {
+            let start = call.split('"').nth(1).unwrap_or_default();
+            let has_helper = self.statements.get("").is_some_and(|(_, with_helper)| !with_helper.is_disjoint(nodes));
+            has_helper && !self.printed.iter().any(|(node, name)| nodes.contains(node) && name.starts_with(start))
+        });
+        unheard.map(|(call, (file, _))| (call, file))
     }
 }
 
@@ -94,6 +165,9 @@ mod tests {
             (r#"  # print(f"faultlab: always once {ok}")"#, &[]),
             (r#"if not ok: print("faultlab: always " + name + " false")"#, &[]),
             (r#"print("faultlab: sometimes retried")"#, &[]),
+            ("kit.Always('paid', ok); is_always('x', ok); always('lost', False)", &[r#"Always("paid")"#]),
+            ("def say(self, n): print('faultlab: always %s' % n)\nit.say('paid')", &["", r#"say("paid")"#]),
+            ("def verify(order): print(f'faultlab: always {KIND} {order}')\nverify('order-7')", &[""]),
         ] {
             assert_eq!(checks_in(code.as_bytes()), expected, "{code}");
         }
@@ -109,5 +183,18 @@ mod tests {
             checks.print(node, name);
             assert_eq!(checks.gaps().len(), gaps, "{name}");
         }
+    }
+
+    #[test]
+    fn a_call_is_a_check_where_a_helper_is_loaded() {
+        let test = NodeId(0);
+        let mut checks = Unprinted::default();
+        checks.load(test, "check.py", &checks_in(b"always('begun', True); always('paid', ok)"));
+        checks.print(test, "begun");
+        assert_eq!(checks.gaps().len(), 0);
+        checks.load(test, "helper.py", &checks_in(b"print('faultlab: always', name, ok)"));
+        assert_eq!(checks.gaps().len(), 1);
+        checks.print(test, "paid");
+        assert_eq!(checks.gaps().len(), 0);
     }
 }
