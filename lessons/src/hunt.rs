@@ -24,7 +24,8 @@ impl Trial {
         let mut finding = self.judged(REFERENCE).run_seeds(lesson)?;
         if let Some(broke) = &mut finding.broke {
             let alarm = "A false alarm: this is the reference, and nothing is wrong with it.";
-            (broke.story, broke.again) = (format!("{alarm}\n\n{}", broke.story).into(), None);
+            broke.story = format!("{alarm}\n\n{}", broke.story).into();
+            broke.again = None;
         }
         for culprit in &self.catches {
             if finding.verdict != Verdict::Pass {

@@ -28,7 +28,8 @@ impl Trial {
         };
         let run = lesson.pattern.load("the counterexample", &found.document.text(&[]));
         let mut broke = self.tell(lesson, run.map_err(|error| error.to_string())?, scenario.seed());
-        (broke.story, broke.again) = (format!("The shortest order that fails\n{found}\n{}", broke.story).into(), None);
+        broke.story = format!("The shortest order that fails\n{found}\n{}", broke.story).into();
+        broke.again = None;
         Ok(Finding { verdict: Verdict::Fail, ran, broke: Some(broke) })
     }
 }

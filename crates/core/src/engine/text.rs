@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
 use std::ops::{Add, AddAssign, Deref};
+use std::sync::Arc;
 
 pub use faultlab_macros::split_format;
 
@@ -30,12 +31,11 @@ macro_rules! text {
 /// It is shown, compared and serialised as its English, and has the methods of `str`.
 #[derive(Clone, Default)]
 pub struct Text {
-    english: Box<str>,
+    english: String,
     /// Without one, a translation is looked up by the English.
-    form: Option<Box<Form>>,
+    form: Option<Arc<Form>>,
 }
 
-#[derive(Clone)]
 struct Form {
     /// With `{0}`, `{1}` and so on. That of a list has two, and joins any number of values.
     template: Cow<'static, str>,
@@ -61,7 +61,7 @@ impl Text {
     }
 
     pub(super) fn of(template: Cow<'static, str>, values: Vec<Self>) -> Self {
-        Self { english: fill(&template, &values).into(), form: Some(Box::new(Form { template, values })) }
+        Self { english: fill(&template, &values), form: Some(Arc::new(Form { template, values })) }
     }
 
     pub fn as_str(&self) -> &str {
@@ -91,15 +91,22 @@ pub fn fill(template: &str, values: &[impl AsRef<str>]) -> String {
     if let (Some(separator), [_, _, _, ..]) = (separator_of(template), values) {
         return Vec::from_iter(values.iter().map(AsRef::as_ref)).join(separator);
     }
-    let mut pieces = template.split('{');
-    let mut text = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let filled = piece
-            .split_once('}')
-            .and_then(|(number, rest)| Some([values.get(number.parse::<usize>().ok()?)?.as_ref(), rest]));
-        text.extend(filled.unwrap_or(["{", piece]));
+    let length: usize = values.iter().map(|value| value.as_ref().len()).sum();
+    let mut text = String::with_capacity(template.len() + length);
+    let mut rest = template;
+    while let Some((before, behind)) = split_at(rest, b'{') {
+        let filled = split_at(behind, b'}')
+            .and_then(|(number, rest)| Some((values.get(number.parse::<usize>().ok()?)?.as_ref(), rest)));
+        let (value, behind) = filled.unwrap_or(("{", behind));
+        text.extend([before, value]);
+        rest = behind;
     }
-    text
+    text + rest
+}
+
+/// Narrators fill templates at every step, and on such short texts `split_once` takes several times as long.
+fn split_at(text: &str, mark: u8) -> Option<(&str, &str)> {
+    text.bytes().position(|byte| byte == mark).map(|at| (&text[..at], &text[at + 1..]))
 }
 
 fn separator_of(template: &str) -> Option<&str> {
@@ -224,7 +231,7 @@ impl AsRef<str> for Text {
 
 impl From<String> for Text {
     fn from(english: String) -> Self {
-        Self { english: english.into(), form: None }
+        Self { english, form: None }
     }
 }
 
@@ -254,7 +261,7 @@ impl From<Cow<'_, str>> for Text {
 
 impl From<Text> for String {
     fn from(text: Text) -> Self {
-        text.english.into()
+        text.english
     }
 }
 

@@ -1,21 +1,21 @@
 //! A call graph as the page reads it. `page/graph/data.js` has the same types.
 
 use crate::graph::{BOX, Layout, Tone, caption};
-use faultlab_core::engine::Span;
 use faultlab_core::engine::text::templates;
+use faultlab_core::engine::{Span, Text};
 use faultlab_report::graph::{Call, CallGraph, CallNumbers, Numbers};
 use serde_json::{Value, json};
 
 /// What makes a page open on this call graph, if it stands as `graph` in the [summary](super::Shown::summary).
 pub fn graph_data(graph: &CallGraph) -> Value {
     let layout = Layout::of(graph);
-    let nodes = layout.corners.iter().enumerate().map(|(place, corner)| node(graph, place, *corner));
+    let captions_of = |place| Vec::from_iter((0..graph.slices()).map(|slice| caption(graph, place, slice)));
+    let captions = Vec::from_iter((0..graph.nodes.len()).map(captions_of));
+    let nodes = layout.corners.iter().enumerate().map(|(place, corner)| node(graph, place, *corner, &captions[place]));
     let calls = graph.calls.iter().zip(&layout.routes).map(|(one, route)| call(one, route));
     let causes =
         graph.causes.iter().map(|cause| json!({ "node": cause.service, "path": cause.path, "text": cause.text }));
     let faults = graph.faults.iter().map(|(text, during)| (text, during.from.as_nanos(), during.to.as_nanos()));
-    let captions =
-        (0..graph.nodes.len()).flat_map(|node| (0..graph.slices()).map(move |slice| caption(graph, node, slice)));
     json!({
         "size": [layout.width, layout.height],
         "box": BOX,
@@ -27,7 +27,7 @@ pub fn graph_data(graph: &CallGraph) -> Value {
         "calls": calls.collect::<Value>(),
         "causes": causes.collect::<Value>(),
         "faults": faults.collect::<Vec<_>>(),
-        "templates": templates(&Vec::from_iter(captions)),
+        "templates": templates(captions.iter().flatten()),
     })
 }
 
@@ -37,7 +37,7 @@ pub(super) fn ranking(data: &Value) -> Vec<&str> {
     places.filter_map(|place| data["nodes"][place as usize]["name"].as_str()).collect()
 }
 
-fn node(graph: &CallGraph, place: usize, corner: (i32, i32)) -> Value {
+fn node(graph: &CallGraph, place: usize, corner: (i32, i32), captions: &[Text]) -> Value {
     let service = &graph.nodes[place];
     let series = |read: &dyn Fn(&Numbers) -> u64| service.slices.iter().map(read).collect::<Value>();
     let latency = |read: fn(&Numbers) -> Option<Span>| {
@@ -45,13 +45,12 @@ fn node(graph: &CallGraph, place: usize, corner: (i32, i32)) -> Value {
     };
     let kinds = service.total.errors.kinds().into_iter().enumerate().filter(|(_, (_, count))| *count > 0);
     let errors = kinds.map(|(kind, (name, _))| (name, series(&|numbers| numbers.errors.kinds()[kind].1)));
-    let slices = || 0..graph.slices();
     json!({
         "name": service.name,
         "kind": service.kind,
         "corner": corner,
-        "tone": slices().map(|slice| Tone::of(graph, place, slice)).collect::<Vec<_>>(),
-        "caption": slices().map(|slice| caption(graph, place, slice)).collect::<Vec<_>>(),
+        "tone": (0..graph.slices()).map(|slice| Tone::of(graph, place, slice)).collect::<Vec<_>>(),
+        "caption": captions,
         "requests": series(&|numbers| numbers.requests),
         "retries": series(&|numbers| numbers.retries),
         "failed": series(&|numbers| numbers.errors.sum()),
