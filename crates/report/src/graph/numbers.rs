@@ -36,7 +36,7 @@ pub struct Numbers {
     pub retries: u64,
     /// Those of them that were hedges.
     pub hedges: u64,
-    /// Those of them that met a partition, and more if messages or tries to connect waited behind one.
+    /// Those of them that met a partition on their way or on that back, and more if messages or tries to connect waited behind one.
     pub cut: u64,
     /// Whether a connection to it waited for TCP's next retransmission, although its partition had ended.
     pub is_stalled: bool,

@@ -160,7 +160,7 @@ impl Observer {
     fn see_instance(&mut self, world: &World<Msg>, node: NodeId, service: usize, effects: &[Effect<Msg>]) {
         let Some(instance) = world.actor::<Instance>(node) else { return };
         self.services[service].count_limits(effects);
-        self.count_work(node, service, &instance.calls.deeds, world.now());
+        self.count_work(world, node, service, &instance.calls.deeds);
         self.services[service].read(&mut self.meters[node.index()], world, node, Some(instance), world.now());
         if !instance.calls.routes.is_empty() || !instance.calls.mishaps.is_empty() {
             self.count_calls(world, node, service, &instance.calls);

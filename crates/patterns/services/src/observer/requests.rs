@@ -41,6 +41,8 @@ struct OpenAttempt {
     number: u32,
     call: u32,
     sent: Time,
+    /// Whether a partition lay in its way when it was sent.
+    is_cut: bool,
     /// When the instance got the request, and when it answered.
     arrived: Option<Time>,
     answered: Option<Time>,
@@ -114,7 +116,8 @@ impl Watched {
 
 impl Observer {
     /// What an instance did with requests in its last step.
-    pub(super) fn count_work(&mut self, node: NodeId, service: usize, events: &[NodeEvent], now: Time) {
+    pub(super) fn count_work(&mut self, world: &World<Msg>, node: NodeId, service: usize, events: &[NodeEvent]) {
+        let now = world.now();
         let watched = &mut self.services[service];
         let meter = &mut self.meters[node.index()];
         let mut before = None;
@@ -136,6 +139,7 @@ impl Observer {
                     watched.now.own_errors += u64::from(is_own && status == Status::Failed);
                     if let Some(open) = self.callers[to.index()].attempt(attempt) {
                         open.answered = Some(now);
+                        watched.now.cut += u64::from(!open.is_cut && world.is_cut(node, to));
                     }
                 }
                 _ => {}
@@ -200,17 +204,16 @@ impl Observer {
                     }
                 }
                 NodeEvent::Asked { call, route, instance, attempt, context, .. } => {
-                    let open =
-                        OpenAttempt { number: attempt.number, call: call.place, sent: now, ..Default::default() };
+                    let (number, is_cut) = (attempt.number, is_parted(target(route, instance)));
+                    let open = OpenAttempt { number, call: call.place, sent: now, is_cut, ..Default::default() };
                     *entry(&mut caller.attempts, attempt.place) = open;
                     entry(&mut caller.calls, call.place).end_backoff(now);
-                    let to = target(route, instance);
                     let retries = u64::from(context.0.attempt == Nth::Retry);
                     let numbers = &mut self.services[callee(route)].now;
                     numbers.requests += 1;
                     numbers.retries += retries;
                     numbers.hedges += u64::from(context.0.attempt == Nth::Hedge);
-                    numbers.cut += u64::from(is_parted(to));
+                    numbers.cut += u64::from(is_cut);
                     let numbers = self.between(from, callee(route));
                     numbers.requests += 1;
                     numbers.retries += retries;
