@@ -1,7 +1,7 @@
 //! Changes to the settings of a scenario file, written as `KEY=VALUE`.
 
 use crate::Error;
-use faultlab_scenario::Document;
+use crate::what_if::Key;
 use serde::Deserialize as _;
 use toml::de::{DeTable, Deserializer};
 use toml::{Table, Value};
@@ -31,26 +31,30 @@ fn apply(file: &mut Value, change: &str) -> Result<(), String> {
     let (key, value) = change.split_once('=').ok_or("there is no =")?;
     let keys = keys(key).ok_or("there is no name of a setting before the =")?;
     let parsed = toml::from_str::<Table>(&format!("it = {value}")).ok().and_then(|mut one| one.remove("it"));
-    let value = parsed.unwrap_or_else(|| Value::String(value.trim().into()));
+    set(file, &keys, parsed.unwrap_or_else(|| Value::String(value.trim().into())))
+}
+
+/// Gives a setting a value. An empty text removes it.
+pub(crate) fn set(file: &mut Value, keys: &[String], value: Value) -> Result<(), String> {
     let is_removal = value.as_str() == Some("");
     // A variant that has its own value would undo the change.
     let mut is_in_variant = false;
     let variants = file.get_mut("variants").and_then(Value::as_table_mut);
     for (_, variant) in variants.into_iter().flatten() {
-        if find(variant, &keys).is_none() {
+        if find(variant, keys).is_none() {
             continue;
         }
-        put(variant, &keys, value.clone())?;
+        put(variant, keys, value.clone())?;
         is_in_variant = true;
         // Further down, an empty text removes a setting only if the file has the table around it.
         if is_removal && keys.len() > 1 {
-            remove(variant, &keys);
+            remove(variant, keys);
         }
     }
     if !is_removal {
-        return put(file, &keys, value);
+        return put(file, keys, value);
     }
-    match remove(file, &keys).is_some() || is_in_variant {
+    match remove(file, keys).is_some() || is_in_variant {
         true => Ok(()),
         false => Err("the file does not say it, so it cannot be taken out".into()),
     }
@@ -91,14 +95,14 @@ pub(crate) fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &
 }
 
 /// All settings of this name at any depth, each with its whole key.
-pub(crate) fn all_named<'t>(table: &'t Table, name: &str) -> Vec<(String, &'t Value)> {
-    let mut open: Vec<_> = table.iter().map(|(key, value)| (Document::key(key).to_string(), value)).collect();
+pub(crate) fn all_named<'t>(table: &'t Table, name: &str) -> Vec<(Key, &'t Value)> {
+    let mut open: Vec<_> = table.iter().map(|(key, value)| (Key::of(&[key]), value)).collect();
     let mut found = Vec::new();
     while let Some((path, value)) = open.pop() {
-        found.extend(value.get(name).map(|setting| (format!("{path}.{name}"), setting)));
-        open.extend(entries(Some(value)).map(|(key, inner)| (format!("{path}.{}", Document::key(key)), inner)));
+        found.extend(value.get(name).map(|setting| (path.join(&[name]), setting)));
+        open.extend(entries(Some(value)).map(|(key, inner)| (path.join(&[key]), inner)));
         let items = value.as_array().into_iter().flatten().enumerate();
-        open.extend(items.map(|(index, item)| (format!("{path}.{index}"), item)));
+        open.extend(items.map(|(index, item)| (path.join(&[&index.to_string()]), item)));
     }
     found
 }

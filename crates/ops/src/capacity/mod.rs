@@ -19,8 +19,8 @@ pub use relief::Relief;
 pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
-use crate::what_if::{SERVICES, Subject, key_of};
-use crate::{Control, Error, Loaded, Result, changes};
+use crate::what_if::{SERVICES, Subject, as_arguments};
+use crate::{Control, Error, Loaded, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Rate;
 use faultlab_core::sim::End;
@@ -104,14 +104,17 @@ impl Capacity {
         let answer = self.faulty.as_ref().unwrap_or(&self.healthy);
         let trial = answer.best_failure().or(answer.failing())?;
         let Situation { subject, changes, .. } = &self.situation;
-        Some(([changes.clone(), self.setting.settled(subject, trial.value)?].concat(), trial.report.seed))
+        Some((
+            as_arguments(&[changes.clone(), self.setting.settled(subject, trial.value)?].concat()),
+            trial.report.seed,
+        ))
     }
 
     /// If the service that limits a run has an autoscaler: how many instances it had at most, and how many it may have.
     pub fn autoscaler(&self, trial: &Trial) -> Option<(u64, u64)> {
         let service = trial.bottleneck()?;
         let scale = self.situation.subject.service(&service.name)?.scale?.0;
-        let is_varied = self.setting.key.as_deref() == Some(&key_of(&service.name, "scale.max"));
+        let is_varied = self.setting.is(&service.name, &["scale", "max"]);
         let most = if is_varied { trial.value } else { scale.max.into() };
         Some((service.slices.iter().map(|slice| u64::from(slice.instances + slice.down)).max()?.min(most), most))
     }
@@ -155,8 +158,7 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
 
         let seeds = (0..u64::from(options.seeds)).map(|number| written.seed.wrapping_add(number)).collect();
         let mut searcher = Searcher { seeds, runs: 0, control };
-        let table = setting.key.as_deref().and_then(changes::keys).and_then(|keys| keys.into_iter().next());
-        let is_of_faults = table.is_some_and(|table| FAULTS.contains(&&*table));
+        let is_of_faults = setting.path.as_ref().is_some_and(|key| FAULTS.contains(&&*key.0[0]));
         let attempt = |setting: &Setting, value, seed, detail| match is_of_faults {
             // Without faults no value makes a difference, and only the first seed is asked for.
             true => Ok((question::unmet(&written).next().is_none(), written.clone())),

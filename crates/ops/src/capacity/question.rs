@@ -3,7 +3,9 @@
 use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
-use crate::what_if::{Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
+use crate::what_if::{
+    Intervention, Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99,
+};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
 use faultlab_core::engine::ordered::OrderedSet;
@@ -275,7 +277,7 @@ impl Overload {
             normal.at(peak).holds_at_end(&counts(series, slow), series.width()) && backlog(run).is_none()
         };
         let peak = [2, 4, 8, 16].map(|factor| setting::rate(capacity * factor)).into_iter().find(|peak| {
-            let changes = [format!("workload.pace.rate=\"{peak}\""), format!("duration=\"{lasts}\"")];
+            let changes = [Intervention::rate(*peak), Intervention::duration(lasts)];
             let run = subject.without(&["expect"]).run(&changes, None);
             run.is_ok_and(|run| run.end == End::Finished && !is_normal(&run, *peak))
         })?;
@@ -285,7 +287,7 @@ impl Overload {
         let pause = subject.config.queues.values().map(|queue| queue.redeliver_after).max().unwrap_or_default();
         let watched = watched.max(pause.times(2).min(watched.times(MOST_FOR_REDELIVERY)));
         Some(Self {
-            subject: subject.with(&[format!("duration={}", lasts + watched)]).ok()?,
+            subject: subject.with(&[Intervention::duration(lasts + watched)]).ok()?,
             normal,
             slow,
             messages: messages_left(at_capacity),
@@ -304,7 +306,7 @@ impl Overload {
     pub(super) fn recovers(&self, millihertz: u64, seed: u64) -> Attempt {
         let rate = setting::rate(millihertz);
         let points = [(self.lasts, self.peak), (self.lasts + Span::from_millis(1), rate)];
-        let run = self.subject.run(&[setting::curve(&points)], Some(seed)).map_err(|_| None)?;
+        let run = self.subject.run(&[Intervention::curve(&points)], Some(seed)).map_err(|_| None)?;
         let recovers =
             |normal: Normal, slices: &[Count]| normal.recovery(slices, run.stats.series.width(), self.lasts).is_some();
         // Clients do not notice the backlog of a queue. It is gone if about as few messages are left as usual.

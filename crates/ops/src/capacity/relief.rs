@@ -7,14 +7,13 @@ use super::answer::{Answer, Trial};
 use super::question::{Detail, objective};
 use super::search::rounded;
 use super::setting::{self, Setting, Unit};
-use crate::changes::{self, get, merged};
-use crate::what_if::{Subject, key_of};
+use crate::changes::{get, merged};
+use crate::what_if::{Intervention, Key, Subject, as_arguments};
 use faultlab_architecture::service_in;
 use faultlab_core::engine::{Bytes, Share};
 use faultlab_core::sim::End;
 use faultlab_experiment::minimal;
 use faultlab_report::graph::{CallGraph, Kind, Numbers, Service};
-use faultlab_scenario::Document;
 use toml::{Table, Value};
 
 /// By how many percent a relief must raise the limit of the rate. Nearer to the limit, any change may pass by chance.
@@ -46,18 +45,17 @@ pub struct Relief {
 struct Resource {
     service: String,
     /// The changes that double it.
-    changes: Vec<String>,
+    changes: Vec<Intervention>,
 }
 
 /// Adds the relief to the run that an answer explains. If the searched setting is one of the bottleneck, it is the relief itself.
 pub(super) fn add(answer: &mut Answer, subject: &Subject, setting: &Setting) {
-    let (failed, value) = match (answer.median(), &setting.key) {
+    let (failed, value) = match (answer.median(), &setting.path) {
         (Some((limit, _)), None) => (answer.failing(), Some(rounded(limit.saturating_mul(100 + GAIN) / 100))),
         (None, _) => (answer.best_failure().filter(|trial| is_short_of_something(trial)), None),
         (Some(_), Some(key)) => {
             // The key may also be that of a call, such as the size of a pool.
-            let keys = changes::keys(key).unwrap_or_default();
-            let is_about = |service: &str| keys.iter().skip(2).any(|key| service_in(key) == service);
+            let is_about = |service: &str| key.0.iter().skip(2).any(|key| service_in(key) == service);
             let is_of_another = |trial: &&Trial| trial.suspect().is_some_and(|it| !is_about(&it.name));
             (answer.failing().filter(is_of_another).filter(|trial| is_short_of_something(trial)), None)
         }
@@ -78,14 +76,13 @@ fn is_short_of_something(trial: &Trial) -> bool {
 
 /// Searches the changes with which the objective holds at this value.
 fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Relief {
-    let run = |changes: &[String]| {
+    let run = |changes: &[Intervention]| {
         let (holds, report) =
             objective(&subject.with(changes).ok()?, setting, value, failed.report.seed, Detail::Graph).ok()?;
         (report.end == End::Finished).then_some(Trial { value, report, relief: None, holds })
     };
-    let varied = setting.key.as_deref();
     let changes = |resources: &[Resource]| resources.iter().flat_map(|it| it.changes.clone()).collect::<Vec<_>>();
-    let is_varied = |change: &String| varied.zip(change.split_once('=')).is_some_and(|(it, own)| it.starts_with(own.0));
+    let is_varied = |change: &Intervention| setting.path.as_ref().is_some_and(|it| it.0.starts_with(&change.key.0));
     let mut doubled: Vec<Resource> = Vec::new();
     let mut latest: Option<Trial> = None;
     while !latest.as_ref().is_some_and(|trial| trial.holds) {
@@ -100,7 +97,8 @@ fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Rel
     let last = Vec::from_iter(doubled.pop());
     let is_enough = |others: &[Resource]| run(&changes(&[others, &last].concat())).is_some_and(|trial| trial.holds);
     let doubled = [minimal(doubled, is_enough), last].concat();
-    Relief { value, changes: changes(&doubled), services: doubled.into_iter().map(|it| it.service).collect() }
+    let changes = as_arguments(&changes(&doubled));
+    Relief { value, changes, services: doubled.into_iter().map(|it| it.service).collect() }
 }
 
 /// The resource that a run most likely lacks: a scarce one of the suspected service, or else of the deepest.
@@ -120,7 +118,7 @@ fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Sh
     let file = &subject.complete;
     let own = |setting: &str| {
         let value = get(file, &["config", "services", name, setting]).and_then(|value| twice(setting, value));
-        Vec::from_iter(value.map(|value| change(&key_of(name, setting), &value)))
+        Vec::from_iter(value.map(|value| Key::service(name, &[setting]).set(value)))
     };
     let used_up_if = |is_so: bool| Share::from_ppm(u32::from(is_so) * 1_000_000);
     let rejects = used_up_if(total.errors.overloaded + total.errors.refused > 0);
@@ -154,33 +152,28 @@ fn busy_stretch(service: &Service, share: fn(&Numbers) -> Share) -> Share {
 }
 
 /// The changes that double a setting in all calls to a service.
-fn of_calls(subject: &Subject, service: &str, setting: &str) -> Vec<String> {
-    let double = |(key, call): (String, _)| {
-        Some(change(&format!("{key}.{setting}"), &twice(setting, Value::try_from(call).ok()?.get(setting)?)?))
+fn of_calls(subject: &Subject, service: &str, setting: &str) -> Vec<Intervention> {
+    let double = |(key, call): (Key, _)| {
+        Some(key.join(&[setting]).set(twice(setting, Value::try_from(call).ok()?.get(setting)?)?))
     };
     subject.call_settings(service).filter_map(double).collect()
 }
 
-fn bulkheads(subject: &Subject, service: &str) -> Vec<String> {
+fn bulkheads(subject: &Subject, service: &str) -> Vec<Intervention> {
     let endpoints = subject.service(service).into_iter().flat_map(|service| &service.endpoints);
-    let key = |endpoint: &str| key_of(service, &format!("endpoints.{}.bulkhead", Document::key(endpoint)));
-    endpoints.filter_map(|(name, it)| Some(format!("{}={}", key(name), 2 * u64::from(it.bulkhead?)))).collect()
+    let key = |endpoint: &str| Key::service(service, &["endpoints", endpoint, "bulkhead"]);
+    endpoints.filter_map(|(name, it)| Some(key(name).set(2 * u64::from(it.bulkhead?)))).collect()
 }
 
-fn prefetches(subject: &Subject, service: &str) -> Vec<String> {
+fn prefetches(subject: &Subject, service: &str) -> Vec<Intervention> {
     let queues = subject.config.queues.iter().filter(|(_, queue)| queue.consuming_service() == service);
-    let key = |queue: &str| format!("config.queues.{}.prefetch", Document::key(queue));
-    queues.filter_map(|(name, it)| Some(format!("{}={}", key(name), 2 * u64::from(it.prefetch?)))).collect()
+    let key = |queue: &str| Key::of(&["config", "queues", queue, "prefetch"]);
+    queues.filter_map(|(name, it)| Some(key(name).set(2 * u64::from(it.prefetch?)))).collect()
 }
 
-fn mesh_workers(subject: &Subject) -> Vec<String> {
+fn mesh_workers(subject: &Subject) -> Vec<Intervention> {
     let mesh = get(&subject.complete, &["config", "mesh"]).and_then(|mesh| twice("mesh", mesh));
-    Vec::from_iter(mesh.map(|mesh| format!("config.mesh={mesh}")))
-}
-
-/// A rate needs no quotes, which a shell would need quoted again.
-fn change(key: &str, value: &Value) -> String {
-    format!("{key}={}", value.as_str().map_or_else(|| value.to_string(), str::to_owned))
+    Vec::from_iter(mesh.map(|mesh| Key::of(&["config", "mesh"]).set(mesh)))
 }
 
 /// Twice the value of a setting. Of a table, that is the field which says how much there is.
@@ -196,9 +189,8 @@ fn twice(setting: &str, value: &Value) -> Option<Value> {
         return Some(Bytes::new(bytes.count().checked_mul(2)?).to_string().into());
     };
     let number = number.checked_mul(2)?;
-    Some(match unit {
-        Unit::Count => i64::try_from(number).ok()?.into(),
-        Unit::Millicores if number % 1_000 == 0 => i64::try_from(number / 1_000).ok()?.into(),
-        _ => unit.write(number).into(),
-    })
+    match unit {
+        Unit::Millicores if number % 1_000 == 0 => Unit::Count.value(number / 1_000),
+        _ => unit.value(number),
+    }
 }

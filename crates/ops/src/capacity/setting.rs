@@ -4,7 +4,7 @@ use super::sample::Sampling;
 use super::search::rounded;
 use super::situation::FAULTS;
 use crate::changes::{self, get};
-use crate::what_if::{Scaled, Subject, key_of};
+use crate::what_if::{Intervention, Key, Scaled, Subject};
 use crate::{Error, Result};
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -70,6 +70,11 @@ impl Unit {
         }
     }
 
+    /// The same as a value of TOML, if that has so great a number.
+    pub(super) fn value(self, number: u64) -> Option<Value> {
+        Some(if self == Self::Count { i64::try_from(number).ok()?.into() } else { self.write(number).into() })
+    }
+
     /// The same for a reader: a count has separators.
     pub fn show(self, value: u64) -> String {
         if self == Self::Count { thousands(value) } else { self.write(value) }
@@ -107,6 +112,7 @@ pub(super) fn rate(millihertz: u64) -> Rate {
 pub struct Setting {
     /// Its key, or `None` for the rate of requests.
     pub key: Option<String>,
+    pub(super) path: Option<Key>,
     /// What its values count.
     pub unit: Unit,
     /// Its value in the file.
@@ -127,6 +133,7 @@ impl Setting {
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
         Self {
             key: None,
+            path: None,
             unit: Unit::Millihertz,
             start,
             is_measured: peak.or(written).is_none(),
@@ -140,11 +147,11 @@ impl Setting {
         let of_service = key.split_once('.').filter(|(service, _)| subject.service(service).is_some());
         let is_whole = |first: &str| get(&subject.complete, &[first]).is_some();
         let key = &match of_service.filter(|(service, _)| !is_whole(service)) {
-            Some((service, setting)) => key_of(service, setting),
+            Some((service, setting)) => format!("{}.{setting}", Key::service(service, &[])),
             None => key.to_owned(),
         };
-        let keys = changes::keys(key).unwrap_or_default();
-        let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
+        let path = Key(changes::keys(key).unwrap_or_default());
+        let keys = path.parts();
         let Some(value) = get(&subject.written, &keys).or_else(|| get(&subject.complete, &keys)) else {
             let help = format!(
                 "name a setting as in config.services.shop.instances, and give it a first value with --set {key}=VALUE"
@@ -156,7 +163,13 @@ impl Setting {
             let message = format!("--vary {key}: {value} is no count, rate, length of time or share");
             return Err(Error::input(message, "name one number; a key within a table follows a dot"));
         };
-        Ok(Self { key: Some(key.to_owned()), unit, start, is_measured: false, lowered: None, sampling })
+        let key = Some(key.to_owned());
+        Ok(Self { key, path: Some(path), unit, start, is_measured: false, lowered: None, sampling })
+    }
+
+    /// Whether it is this setting of a service.
+    pub(super) fn is(&self, service: &str, setting: &[&str]) -> bool {
+        self.path == Some(Key::service(service, setting))
     }
 
     /// Where a search begins. From nothing, doubling would take too long to come to a share or a time that matters.
@@ -171,14 +184,14 @@ impl Setting {
     /// The services whose autoscalers have settled when a run begins. With a curve, the question is how fast they follow it.
     pub(super) fn settling<'s>(&self, subject: &'s Subject) -> Vec<&'s str> {
         let scaled = subject.services().filter(|(_, it)| it.scale.is_some() && subject.curve().is_empty());
-        scaled.map(|(name, _)| name).filter(|name| self.key != Some(key_of(name, "instances"))).collect()
+        scaled.map(|(name, _)| name).filter(|name| !self.is(name, &["instances"])).collect()
     }
 
     /// The [changes](Self::changes) for a value, with a duration that gives a sample, and the instances that autoscalers then keep.
-    pub(super) fn settled(&self, subject: &Subject, value: u64) -> Option<Vec<String>> {
+    pub(super) fn settled(&self, subject: &Subject, value: u64) -> Option<Vec<Intervention>> {
         let mut changes = self.changes(subject, value)?;
         let duration = self.sampling.duration(subject, value).filter(|_| self.key.is_none());
-        changes.extend(duration.map(|duration| format!("duration={duration}")));
+        changes.extend(duration.map(Intervention::duration));
         let settling = self.settling(subject);
         if !settling.is_empty() {
             let scaled = self.scaled(subject, value).into_iter().filter(|service| settling.contains(&&*service.name));
@@ -197,42 +210,36 @@ impl Setting {
     }
 
     /// How many instances a service keeps under a steady load, if it has an autoscaler and this is the `setting` of that service.
-    fn kept(&self, setting: &str, subject: &Subject, value: u64) -> Option<u64> {
-        let is_varied = |name: &str| self.key == Some(key_of(name, setting));
+    fn kept(&self, setting: &[&str], subject: &Subject, value: u64) -> Option<u64> {
+        let is_varied = |name: &str| self.is(name, setting);
         subject.services().find(|(name, it)| is_varied(name) && it.scale.is_some() && subject.curve().is_empty())?;
         Some(self.scaled(subject, value).into_iter().find(|service| is_varied(&service.name))?.instances as u64)
     }
 
     /// If this is a number of instances that an autoscaler changes: what becomes of it.
     pub(super) fn final_instances(&self, subject: &Subject, value: u64) -> Option<u64> {
-        self.kept("instances", subject, value).filter(|kept| *kept != value)
+        self.kept(&["instances"], subject, value).filter(|kept| *kept != value)
     }
 
     /// If this is an autoscaler's maximum far beyond any need: how many instances it keeps. A higher one only makes runs slow.
     pub(super) fn unused_maximum(&self, subject: &Subject, value: u64) -> Option<u64> {
-        let kept = (value > self.start.max(LARGE)).then(|| self.kept("scale.max", subject, value))??;
+        let kept = (value > self.start.max(LARGE)).then(|| self.kept(&["scale", "max"], subject, value))??;
         (kept * 8 < value).then_some(kept)
     }
 
     /// The changes that give it this value; `None` if its unit has no such value.
-    pub(super) fn changes(&self, subject: &Subject, value: u64) -> Option<Vec<String>> {
+    pub(super) fn changes(&self, subject: &Subject, value: u64) -> Option<Vec<Intervention>> {
         if self.unit == Unit::PartsPerMillion && value > 1_000_000 {
             return None;
         }
-        if let Some(key) = &self.key {
-            return Some(vec![format!("{key}={}", self.unit.write(value))]);
+        if let Some(key) = &self.path {
+            return Some(vec![key.clone().set(self.unit.value(value)?)]);
         }
         // A curve keeps its shape, and the value is its peak.
         let scaled = |own: Rate| (u128::from(own.as_millihertz()) * u128::from(value) / u128::from(self.start)) as u64;
         let points: Vec<_> = subject.curve().iter().map(|&(time, own)| (time, rate(scaled(own)))).collect();
-        Some(if points.is_empty() { subject.at_rate(rate(value)) } else { vec![curve(&points)] })
+        Some(if points.is_empty() { subject.at_rate(rate(value)) } else { vec![Intervention::curve(&points)] })
     }
-}
-
-/// The change that gives the load this curve.
-pub(super) fn curve(points: &[(Span, Rate)]) -> String {
-    let points: Vec<String> = points.iter().map(|(time, rate)| format!("\"{time}\" = \"{rate}\"")).collect();
-    format!("workload.curve={{ {} }}", points.join(", "))
 }
 
 /// The value of a service's setting. In some, "500m" is half a core, and no length of time.

@@ -4,7 +4,9 @@ use super::Options;
 use super::sample::Sampling;
 use super::setting::{self, Setting};
 use crate::changes::{all_named, get, parsed};
-use crate::what_if::{SERVICES, Subject, USUAL_PLACES, chance, key_of, unfinished_release};
+use crate::what_if::{
+    Action, Intervention, Key, SERVICES, Subject, TimedFault, USUAL_PLACES, as_arguments, chance, unfinished_release,
+};
 use crate::{Error, Result};
 use faultlab_architecture as architecture;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -39,11 +41,11 @@ const MOST_FOR_JOBS: u64 = 10;
 pub(super) struct Situation {
     pub(super) subject: Subject,
     /// The changes that make it of the user's file, as far as a replay needs them.
-    pub(super) changes: Vec<String>,
+    pub(super) changes: Vec<Intervention>,
     /// What was assumed.
     pub(super) notes: Vec<String>,
     /// The zones or machines of which any may be the worst to lose, each with its name and its fault. The subject has the first.
-    pub(super) places: Vec<(String, String)>,
+    pub(super) places: Vec<(String, Intervention)>,
     pub(super) sampling: Sampling,
 }
 
@@ -73,7 +75,7 @@ impl Situation {
                 return Err(Error::input(message, "write the loss as a [[fault]] without `for`"));
             }
             let (setup, who) = victims(&file, lost, &mut notes)?;
-            places = who.into_iter().map(|(name, who)| (name, crash(&who))).collect();
+            places = who.into_iter().map(|(name, who)| (name, crash(who))).collect();
             changes.extend([setup, after_a_loss(&file, &mut notes), vec![places[0].1.clone()]].concat());
         }
         let subject = if changes.is_empty() { file } else { file.with(&changes)? };
@@ -114,7 +116,7 @@ impl Situation {
                 rate.lowered = Some(affordable);
                 self.subject = self.subject.with(&self.subject.at_rate(setting::rate(affordable)))?;
             }
-            self.set_duration(needed)?;
+            self.apply(Intervention::duration(needed))?;
             written = run(self)?;
         }
         if written.duration > first {
@@ -123,7 +125,7 @@ impl Situation {
         // A search of the rate gives each rate its own duration.
         if let Some(needed) = self.sampling.duration(&self.subject, rate.start).filter(|_| options.vary.is_some()) {
             self.notes.push(format!("Runs last {needed}, so that they have enough requests."));
-            self.set_duration(needed)?;
+            self.apply(Intervention::duration(needed))?;
             written = run(self)?;
         }
         if let Some((name, needed)) = time_for_jobs(&self.subject).filter(|(_, needed)| *needed > written.duration) {
@@ -133,7 +135,7 @@ impl Situation {
                     .push(format!("The limit may be far too high, because only {rounds}. Try a duration of {needed}."));
             } else {
                 self.notes.push(format!("Runs last {needed}, because {rounds}."));
-                self.set_duration(needed)?;
+                self.apply(Intervention::duration(needed))?;
                 written = run(self)?;
             }
         }
@@ -146,7 +148,7 @@ impl Situation {
                 "The limit may be too high, because runs end too soon after a release has begun. Try a duration of {duration}."
             )),
             Some(duration) => {
-                self.set_duration(duration)?;
+                self.apply(Intervention::duration(duration))?;
                 self.notes.push(format!("Runs last {duration}, so that they show each release and the time after it."));
                 written = run(self)?;
             }
@@ -155,10 +157,10 @@ impl Situation {
         Ok((written, rate))
     }
 
-    fn set_duration(&mut self, duration: Span) -> Result<()> {
-        let change = format!("duration={duration}");
+    /// Changes the subject, in place of an earlier change of the same setting.
+    fn apply(&mut self, change: Intervention) -> Result<()> {
         self.subject = self.subject.with(std::slice::from_ref(&change))?;
-        self.changes.retain(|change| !change.starts_with("duration="));
+        self.changes.retain(|earlier| earlier.key != change.key);
         self.changes.push(change);
         Ok(())
     }
@@ -173,7 +175,7 @@ impl Situation {
         if unfinished_release(written).is_none() {
             let spare = warmup.max(written.duration / 4);
             let is_early = spare < written.duration && {
-                let shorter = self.without_faults().run(&[format!("duration={}", written.duration - spare)], None)?;
+                let shorter = self.without_faults().run(&[Intervention::duration(written.duration - spare)], None)?;
                 unfinished_release(&shorter).is_none()
             };
             return Ok((!is_early).then(|| written.duration + after(written.duration)));
@@ -181,7 +183,7 @@ impl Situation {
         let mut seconds = written.duration.as_nanos().div_ceil(1_000_000_000);
         for _ in 0..MOST_EXTENSIONS {
             seconds += seconds.div_ceil(2);
-            let run = self.without_faults().run(&[format!("duration={seconds}s")], None)?;
+            let run = self.without_faults().run(&[Intervention::duration(Span::from_secs(seconds))], None)?;
             if run.end != End::Finished {
                 break;
             }
@@ -194,12 +196,9 @@ impl Situation {
 
     /// Loses another of its places.
     pub(super) fn lose(&mut self, place: usize) -> Result<()> {
-        let (name, fault) = &self.places[place];
-        self.subject = self.subject.with(std::slice::from_ref(fault))?;
-        self.changes.retain(|change| !change.starts_with("fault="));
-        self.changes.push(fault.clone());
+        let (name, fault) = self.places[place].clone();
         self.notes.push(format!("The one that is lost is {name}, because that costs most."));
-        Ok(())
+        self.apply(fault)
     }
 
     /// The setting that `--vary` names, unless the loss has made it meaningless.
@@ -225,7 +224,7 @@ impl Situation {
             settling.join(", ")
         ));
         for name in settling {
-            if setting.key == Some(key_of(name, "scale.target")) {
+            if setting.is(name, &["scale", "target"]) {
                 self.notes.push(format!(
                     "A growing load exceeds the target of {name} by its tolerance before instances are added. These runs do not \
                      show that, so check a high target with a `curve`."
@@ -270,7 +269,7 @@ impl Situation {
 
     /// A service that turns most requests down answers the others quickly, so an objective on latency alone has no limit. This adds
     /// a bound on failures if the file has none, and returns the change that does so for runs without faults.
-    pub(super) fn bound_failures(&mut self, rate: &Setting, options: &Options) -> Result<Option<String>> {
+    pub(super) fn bound_failures(&mut self, rate: &Setting, options: &Options) -> Result<Option<Intervention>> {
         if FAILURES.iter().any(|name| get(&self.subject.written, &["expect", name]).is_some()) {
             return Ok(None);
         }
@@ -281,9 +280,8 @@ impl Situation {
         let with_faults = if faulty == healthy { String::new() } else { format!(", and {faulty} with the faults") };
         self.notes
             .push(format!("The file does not say how many requests must succeed. Here it is {healthy}{with_faults}."));
-        let change = |least: Share| format!("expect.success_rate=>= {least}");
-        self.subject = self.subject.with(&[change(faulty)])?;
-        self.changes.push(change(faulty));
+        let change = |least: Share| Key::of(&["expect", "success_rate"]).set(format!(">= {least}"));
+        self.apply(change(faulty))?;
         Ok(Some(change(healthy)))
     }
 }
@@ -293,7 +291,7 @@ fn least_success(subject: &Subject, rate: &Setting) -> Result<Share> {
     let mut percent = 0;
     for value in (0..7).map(|step| rate.first() >> (3 * step)) {
         let mut changes = rate.changes(subject, value.max(1)).unwrap_or_default();
-        changes.extend(rate.sampling.duration(subject, value).map(|duration| format!("duration={duration}")));
+        changes.extend(rate.sampling.duration(subject, value).map(Intervention::duration));
         let stats = subject.run(&changes, None)?.stats;
         let failed = stats.unsuccessful();
         // Other seeds may have more.
@@ -308,17 +306,17 @@ fn least_success(subject: &Subject, rate: &Setting) -> Result<Share> {
 }
 
 /// Something that is lost: its name, and how a fault selects it.
-type Victim = (String, String);
+type Victim = (String, Value);
 
 /// The changes that give the file zones or machines if it needs them, and what may be lost.
-fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<String>, Vec<Victim>)> {
+fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<Intervention>, Vec<Victim>)> {
     if file.nodes.iter().any(|node| node.name == lost) || file.service(lost).is_some() {
         let place = lost.rsplit_once('-').and_then(|(service, number)| Some((service, number.parse::<usize>().ok()?)));
         if place.is_some_and(|(service, number)| file.instances(service).is_some_and(|running| number > running)) {
             let message = format!("--lose {lost}: that instance does not run at first");
             return Err(Error::input(message, "name one that does; the first stands for the others"));
         }
-        return Ok((Vec::new(), vec![(lost.to_owned(), Value::from(lost).to_string())]));
+        return Ok((Vec::new(), vec![(lost.to_owned(), lost.into())]));
     }
     let (kind, number) =
         lost.split_once(['-', ' ']).map_or((lost, None), |(kind, number)| (kind, Some(number.parse())));
@@ -335,18 +333,19 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<S
     let declared = file.places(kind).filter(|count| *count > 1 || kind == "machine");
     let count = declared.unwrap_or(USUAL_PLACES.next_multiple_of(file.places("zone").unwrap_or(1)));
     if declared.is_none() {
-        setup.push(format!("config.{kind}s={count}"));
+        setup.push(Intervention::places(kind, count));
         notes.push(format!("The file has no `{kind}s`, so the instances of each service are spread over {count}."));
     }
     let numbers = match number {
         Some(number) => vec![number],
         None => file.with(&setup)?.unlike_places(kind),
     };
-    Ok((setup, numbers.iter().map(|number| (format!("{kind} {number}"), format!("{{ {kind} = {number} }}"))).collect()))
+    let selector = |number: usize| Table::from_iter([(kind.to_owned(), Value::Integer(number as i64))]).into();
+    Ok((setup, numbers.into_iter().map(|number| (format!("{kind} {number}"), selector(number))).collect()))
 }
 
 /// The change that lets a run see the peak of its curve, and what comes of it.
-fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
+fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<Intervention> {
     let duration = file.duration;
     let curve = file.curve();
     let (end, _) = *curve.last()?;
@@ -367,7 +366,7 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<String> {
         true => format!("Runs last {needed}, and the load stays at the end of its curve. A shorter run would not show if a backlog grows."),
         false => format!("Runs last {end}, as the curve does. One of {duration} would miss its peak."),
     });
-    Some(format!("duration={needed}"))
+    Some(Intervention::duration(needed))
 }
 
 /// A note if a fault comes so late that its backlog or its aftermath has too little time to show.
@@ -396,7 +395,7 @@ fn time_for_jobs(file: &Subject) -> Option<(String, Span)> {
 
 /// The changes that make each batch job begin earlier if the run would end before it has done much. It must still meet the jobs and the
 /// faults that it would have met.
-fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
+fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<Intervention> {
     let duration = file.duration;
     let loads = file.services().filter_map(|(name, service)| Some((name, service.load?.0)));
     let jobs: Vec<_> = loads.map(|(name, load)| (name, (load.from, load.lasts))).collect();
@@ -412,7 +411,7 @@ fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
         // A later one joins the last of those.
         let start = within((*from, *lasts)).or(within((latest, Some(lasts.unwrap_or(duration))))).unwrap_or_default();
         if start < *from {
-            changes.push(format!("{}={start}", key_of(name, "load.from")));
+            changes.push(Key::service(name, &["load", "from"]).set(start));
             let when = if start.is_zero() { "at once".to_owned() } else { format!("after {start}") };
             notes.push(format!("The load of {name} begins {when}, because a run of {duration} would miss much of it."));
         }
@@ -423,34 +422,35 @@ fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
 }
 
 /// The changes that leave each rate limit the burst of one second. A short run could live on a larger one, and a steady load cannot.
-fn spent_bursts(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
-    let spent = |(key, limit): (String, &Value)| {
+fn spent_bursts(file: &Subject, notes: &mut Vec<String>) -> Vec<Intervention> {
+    let spent = |(key, limit): (Key, &Value)| {
         let left = (parsed::<Rate>(limit.as_table()?, &["rate"])?.as_millihertz() / 1_000).max(10);
-        (limit.get("burst")?.as_integer()?.unsigned_abs() > left).then(|| format!("{key}.burst={left}"))
+        (limit.get("burst")?.as_integer()?.unsigned_abs() > left).then(|| key.join(&["burst"]).set(left))
     };
     let limits = ["limit", "limit_per_caller"].into_iter().flat_map(|name| all_named(&file.written, name));
-    let changes: Vec<String> = limits.filter_map(spent).collect();
+    let changes: Vec<_> = limits.filter_map(spent).collect();
     if !changes.is_empty() {
-        notes.push(format!("A steady load uses up the bursts of rate limits, so runs have {}.", changes.join(", ")));
+        let changes = as_arguments(&changes).join(", ");
+        notes.push(format!("A steady load uses up the bursts of rate limits, so runs have {changes}."));
     }
     changes
 }
 
 /// The changes for the time after a loss, when all callers know of it.
-fn after_a_loss(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
+fn after_a_loss(file: &Subject, notes: &mut Vec<String>) -> Vec<Intervention> {
     let mut changes = Vec::new();
     let mut replicas = "";
     for (name, settings) in file.services() {
         let says = |setting| file.says(name, setting);
-        changes.extend(says("known_after").then(|| format!("{}=0s", key_of(name, "known_after"))));
+        changes.extend(says("known_after").then(|| Key::service(name, &["known_after"]).set(Span::ZERO)));
         if file.failover(name).is_some() {
-            changes.push(format!("{}=0s", key_of(name, "database.failover")));
+            changes.push(Key::service(name, &["database", "failover"]).set(Span::ZERO));
             replicas = " replicas have taken over,";
         } else if !says("platform") && settings.database.is_none() {
-            changes.push(format!("{}=kubernetes", key_of(name, "platform")));
+            changes.push(Key::service(name, &["platform"]).set("kubernetes"));
         }
     }
-    changes.extend(file.written.contains_key("nemesis").then(|| "nemesis=".to_owned()));
+    changes.extend(file.written.contains_key("nemesis").then(|| Key::of(&["nemesis"]).remove()));
     notes.push(format!(
         "This is the time after the loss: callers know of it,{replicas} and the lost instances do not come back. `impact` shows the \
          seconds before that."
@@ -459,6 +459,6 @@ fn after_a_loss(file: &Subject, notes: &mut Vec<String>) -> Vec<String> {
 }
 
 /// The change that crashes these nodes for good, as soon as they have started.
-fn crash(who: &str) -> String {
-    format!("fault=[{{ at = \"1us\", crash = {who} }}]")
+fn crash(who: Value) -> Intervention {
+    Intervention::faults([TimedFault { at: Span::from_micros(1), lasts: None, action: Action::Crash(who) }])
 }

@@ -5,14 +5,13 @@ use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
 use super::{headroom, timeouts};
 use crate::changes::{get, merged};
-use crate::what_if::{Subject, key_of};
+use crate::what_if::{Intervention, Key, Subject};
 use faultlab_architecture::brief::Brief;
 use faultlab_architecture::calls::{Backoff, Budget, Call, CallSettings, Ejection, Failures, Pool};
 use faultlab_architecture::operations::Scale;
 use faultlab_architecture::{CallProfile, Database, Route, Shutdown, service_in};
 use faultlab_core::engine::{Rate, Share, Span, Text};
 use faultlab_core::text;
-use faultlab_scenario::Document;
 use toml::{Table, Value};
 
 /// How long a failover is assumed to take. Few databases are quicker.
@@ -29,6 +28,7 @@ pub struct Cure {
     pub name: &'static str,
     /// Lines of TOML, which `--set` takes too.
     pub changes: Vec<String>,
+    pub(super) interventions: Vec<Intervention>,
     /// What it takes in a real system, or what it assumes.
     pub caveat: Option<Text>,
     /// If the system was imported: the same change for the files that it came from.
@@ -69,7 +69,8 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
     let file = &experiment.subject;
     let attempt = timeouts::of(experiment, target);
     let timeout = CallSettings { timeout: Some(attempt), ..CallSettings::default() };
-    let with_calls = |name, calls| Cure { name, changes: of_calls(file, target, &calls), calls, ..Cure::default() };
+    let with_calls =
+        |name, calls| Cure { name, interventions: of_calls(file, target, &calls), calls, ..Cure::default() };
     let with_retry = |name, attempt: Span| Cure {
         caveat: Some(retry_caveat(file, target).into()),
         ..with_calls(name, retry_elsewhere(&in_force(file, target), attempt))
@@ -84,8 +85,8 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
         _ => {
             let mut cures = vec![with_calls("a timeout", timeout)];
             if loss.retries > 0 {
-                let changes = vec!["config.calls.budget = \"10%\"".to_owned()];
-                cures.push(Cure { name: "a retry budget", changes, ..Cure::default() });
+                let interventions = vec![Key::of(&["config", "calls", "budget"]).set(Share::from_ppm(100_000))];
+                cures.push(Cure { name: "a retry budget", interventions, ..Cure::default() });
             }
             cures.push(with_calls("a breaker", CallSettings { breaker: Some(Brief::default()), ..timeout }));
             cures.push(more_deliveries(experiment, loss));
@@ -96,7 +97,8 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
             cures
         }
     };
-    cures.retain(|cure| !cure.changes.is_empty());
+    cures.retain(|cure| !cure.interventions.is_empty());
+    cures.iter_mut().for_each(|cure| cure.changes = cure.interventions.iter().map(Intervention::line).collect());
     cures
 }
 
@@ -106,9 +108,9 @@ fn more_deliveries(experiment: &Experiment, loss: &Loss) -> Cure {
         let queue = experiment.subject.config.queues.get(&part.name)?;
         let more = experiment.lasts.times(2).as_nanos().checked_div(queue.redeliver_after.as_nanos())?.max(1);
         let deliveries = u64::from(queue.deliveries?) + more;
-        Some(format!("config.queues.{}.deliveries = {deliveries}", Document::key(&part.name)))
+        Some(Key::of(&["config", "queues", &part.name, "deliveries"]).set(deliveries))
     };
-    Cure { name: "more deliveries", changes: loss.parts.iter().filter_map(change).collect(), ..Cure::default() }
+    Cure { name: "more deliveries", interventions: loss.parts.iter().filter_map(change).collect(), ..Cure::default() }
 }
 
 /// The cures in which another instance does the work of the one that has failed.
@@ -121,13 +123,13 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
     let is_primary = |service: &&Affected| service.is_database && !service.is_whole() && target.index == 0;
     let is_slow = |service: &&Affected| database(file, &service.name).failover > FAILOVER;
     let primaries: Vec<&Affected> = target.services.iter().filter(is_primary).filter(is_slow).collect();
-    let changes = primaries.iter().map(|service| failover(file, &service.name)).collect();
-    let quick = Cure { name: "a quick failover", changes, caveat: caveat(&primaries), ..Cure::default() };
+    let interventions = primaries.iter().map(|service| failover(file, &service.name)).collect();
+    let quick = Cure { name: "a quick failover", interventions, caveat: caveat(&primaries), ..Cure::default() };
     // A pool keeps its connections to the former primary, which is read-only when it comes back.
     let closing = closing_pools(&experiment.subject, target);
     let with_closing = |name, cure: &Cure| {
         let is_both = !closing.is_empty() && cure.caveat.is_some();
-        is_both.then(|| Cure { name, changes: [&cure.changes[..], &closing].concat(), ..cure.clone() })
+        is_both.then(|| Cure { name, interventions: [&cure.interventions[..], &closing].concat(), ..cure.clone() })
     };
     let combined = [
         with_closing("a quick failover, and pools that reconnect after an error", &quick),
@@ -135,7 +137,7 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
     ];
     let mut cures = vec![quick];
     if target.services.iter().any(|service| service.is_database && !service.is_whole()) {
-        cures.push(Cure { name: "pools that reconnect after an error", changes: closing, ..Cure::default() });
+        cures.push(Cure { name: "pools that reconnect after an error", interventions: closing, ..Cure::default() });
     }
     // Only a replica has the data of another instance, and it takes no writes.
     let has_others =
@@ -147,8 +149,8 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
     if let [Affected { name, running, is_database: true, .. }] = &target.services[..]
         && target.index > 0
     {
-        let changes = vec![format!("{} = {}", key_of(name, "instances"), running + 1)];
-        cures.push(Cure { name: "another replica", changes, ..Cure::default() });
+        let interventions = vec![Key::service(name, &["instances"]).set(running + 1)];
+        cures.push(Cure { name: "another replica", interventions, ..Cure::default() });
     }
     let has_replica_only = target.services.iter().all(|service| service.is_stateful);
     let names = match more.name {
@@ -156,17 +158,17 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
         _ => ["another instance, and a retry on it", "another instance, and a retry with the present timeout"],
     };
     let with_retry = |name, retry: Cure, is_fallback| {
-        let changes = [more.changes.clone(), retry.changes].concat();
+        let interventions = [more.interventions.clone(), retry.interventions].concat();
         let caveat =
             [more.caveat.clone(), retry.caveat].into_iter().flatten().reduce(|all, next| Text::join([all, next], " "));
-        Cure { name, changes, calls: retry.calls, caveat, is_fallback, ..more.clone() }
+        Cure { name, interventions, calls: retry.calls, caveat, is_fallback, ..more.clone() }
     };
     cures.push(more.clone());
-    if !more.changes.is_empty() && !has_replica_only {
+    if !more.interventions.is_empty() && !has_replica_only {
         let retries = [(names[0], Some(elsewhere), false), (names[1], as_now, true)];
         // Nobody calls the consumer of a queue, so there may be nothing to retry.
         let retries = retries.into_iter().filter_map(|(name, retry, is_fallback)| {
-            Some(with_retry(name, retry.filter(|retry| !retry.changes.is_empty())?, is_fallback))
+            Some(with_retry(name, retry.filter(|retry| !retry.interventions.is_empty())?, is_fallback))
         });
         cures.extend(retries);
     }
@@ -175,10 +177,10 @@ fn redundancy(experiment: &Experiment, target: &Target, elsewhere: Cure, as_now:
 }
 
 /// The changes with which pools close a connection to one of the target's stores after an error.
-fn closing_pools(subject: &Subject, target: &Target) -> Vec<String> {
-    let closing = |(key, pool): (String, Pool)| {
-        let closing = subject.concise(&format!("{key}.pool"), &Pool { close_on_error: true, ..pool });
-        (!pool.close_on_error).then(|| format!("{key} = {{ pool = {closing} }}"))
+fn closing_pools(subject: &Subject, target: &Target) -> Vec<Intervention> {
+    let closing = |(key, pool): (Key, Pool)| {
+        let closing = subject.concise(&key.join(&["pool"]), &Pool { close_on_error: true, ..pool });
+        (!pool.close_on_error).then(|| key.set(Table::from_iter([("pool".to_owned(), closing)])))
     };
     let stores = target.services.iter().filter(|service| service.is_stateful);
     stores.flat_map(|store| subject.pools(&store.name)).filter_map(closing).collect()
@@ -239,7 +241,7 @@ fn optional(file: &Subject, target: &Target, timeout: Span) -> Option<Cure> {
     let calls = CallSettings { timeout: Some(timeout), retries: Some(0), ..CallSettings::default() };
     (!file.config.routes().any(is_needed)).then(|| Cure {
         name: "an optional call",
-        changes: in_services(file, &service.name, &Call { optional: true, ..Call::to("").with(&calls) }),
+        interventions: in_services(file, &service.name, &Call { optional: true, ..Call::to("").with(&calls) }),
         is_optional: true,
         caveat: Some(text!("This is a cure only if its callers can really do without the answer of {}.", service.name)),
         calls,
@@ -257,14 +259,14 @@ fn pre_stop(experiment: &Experiment, service: &str) -> Cure {
     let slowest = experiment.healthy.graph().and_then(|graph| graph.service(service)?.total.p99).unwrap_or_default();
     let needed = Span::from_secs(slowest.times(2).as_nanos().div_ceil(1_000_000_000));
     let grace = sleep + present.max(needed);
-    let change = line(experiment.subject.set(service, "shutdown", &Shutdown { pre_stop: sleep, grace }));
+    let change = experiment.subject.set(service, "shutdown", &Shutdown { pre_stop: sleep, grace });
     Cure {
         name: if needed > present {
             "time to finish before an instance stops"
         } else {
             "a sleep before an instance stops"
         },
-        changes: vec![change],
+        interventions: vec![change],
         shutdown: Some((sleep, grace)),
         ..Cure::default()
     }
@@ -297,9 +299,9 @@ fn more_instances(experiment: &Experiment, target: &Target) -> Cure {
         if instances > running + 1 {
             cure.name = SEVERAL;
         }
-        cure.changes.push(format!("{} = {instances}", key_of(name, "instances")));
+        cure.interventions.push(Key::service(name, &["instances"]).set(instances));
         if *is_stateful {
-            cure.changes.push(failover(file, name));
+            cure.interventions.push(failover(file, name));
             stores.push(service);
             continue;
         }
@@ -307,11 +309,8 @@ fn more_instances(experiment: &Experiment, target: &Target) -> Cure {
         if let Some(Brief(scale)) = settings.scale {
             // The autoscaler must not take it away again.
             let least = instances as u32;
-            cure.changes.push(line(file.set(
-                name,
-                "scale",
-                &Scale { min: Some(least), max: scale.max.max(least), ..scale },
-            )));
+            let scale = Scale { min: Some(least), max: scale.max.max(least), ..scale };
+            cure.interventions.push(file.set(name, "scale", &scale));
         }
     }
     if cure.enlarged.is_empty() {
@@ -324,12 +323,8 @@ fn database(file: &Subject, service: &str) -> Database {
     file.service(service).and_then(|settings| settings.database.clone()).unwrap_or_default()
 }
 
-fn failover(file: &Subject, service: &str) -> String {
-    line(file.set(service, "database", &Database { failover: FAILOVER, ..database(file, service) }))
-}
-
-fn line((key, value): (String, Value)) -> String {
-    format!("{key} = {value}")
+fn failover(file: &Subject, service: &str) -> Intervention {
+    file.set(service, "database", &Database { failover: FAILOVER, ..database(file, service) })
 }
 
 fn caveat(stores: &[&Affected]) -> Option<Text> {
@@ -344,10 +339,11 @@ fn caveat(stores: &[&Affected]) -> Option<Text> {
 }
 
 /// The changes that give all calls to the target these settings.
-fn of_calls(file: &Subject, target: &Target, settings: &CallSettings) -> Vec<String> {
+fn of_calls(file: &Subject, target: &Target, settings: &CallSettings) -> Vec<Intervention> {
     let all = |[outer, table]: [&str; 2]| {
         let change = |(name, value): (String, Value)| {
-            line((format!("{outer}.{table}.{name}"), merged(get(&file.written, &[outer, table, &name]), &value)))
+            let key = [outer, table, &name];
+            Key::of(&key).set(merged(get(&file.written, &key), &value))
         };
         Table::try_from(settings).expect("settings are a table").into_iter().map(change).collect::<Vec<_>>()
     };
@@ -363,9 +359,8 @@ fn of_calls(file: &Subject, target: &Target, settings: &CallSettings) -> Vec<Str
 }
 
 /// The same for the calls that services and their endpoints make. Each line names its call, so that several cures can be pasted.
-fn in_services(file: &Subject, service: &str, settings: &Call) -> Vec<String> {
-    let settings = Value::try_from(settings).expect("a call is a table");
-    file.keyed_calls(service).into_iter().map(|(key, _)| line((key, settings.clone()))).collect()
+fn in_services(file: &Subject, service: &str, settings: &Call) -> Vec<Intervention> {
+    file.keyed_calls(service).into_iter().map(|(key, _)| key.set(settings)).collect()
 }
 
 /// The calls to a target, each with the name of its caller; none if it is a zone or a machine.

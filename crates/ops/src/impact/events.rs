@@ -4,7 +4,7 @@
 
 use super::experiment::Experiment;
 use super::targets::{self, Affected, Fault, Scope, Target};
-use crate::what_if::{Subject, USUAL_PLACES, key_of};
+use crate::what_if::{Action, Intervention, Key, Subject, TimedFault, USUAL_PLACES};
 use faultlab_architecture::{Service, part};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
@@ -42,7 +42,8 @@ fn load() -> Target {
 
 /// A peak is over before new instances have started. This one finds them there, and so shows what autoscalers can do.
 fn grown_load(Experiment { subject, options, lasts, .. }: &Experiment) -> Target {
-    let grown = subject.with(&[format!("fault=[{{ at = \"0s\", surge = {} }}]", options.peak)]);
+    let surge = TimedFault { at: Span::ZERO, lasts: None, action: Action::Surge(options.peak) };
+    let grown = subject.with(&[Intervention::faults([surge])]);
     let scaled = grown.into_iter().flat_map(|grown| grown.scaled(Some(lasts.times(2))));
     let setup = scaled.flat_map(|service| service.changes).collect();
     Target { setup, ..load() }
@@ -85,11 +86,11 @@ fn rollout(subject: &Subject, service: Affected) -> Option<Target> {
     let mut setup = Vec::new();
     let mut assumed = Vec::new();
     if !["release", "known_after", "directory"].into_iter().any(says) {
-        setup.push(format!("{}=\"{KNOWN_AFTER}\"", key_of(&name, "known_after")));
+        setup.push(Key::service(&name, &["known_after"]).set(KNOWN_AFTER));
         assumed.push(format!("callers learn after {KNOWN_AFTER} that an instance stops"));
     }
     if !["release", "shutdown", "platform"].into_iter().any(says) {
-        setup.push(format!("{}=\"0s\"", key_of(&name, "shutdown")));
+        setup.push(Key::service(&name, &["shutdown"]).set(Span::ZERO));
         assumed.push("an instance that stops refuses new requests at once".to_owned());
     }
     assumed.extend(
@@ -126,7 +127,7 @@ fn assumed_places(subject: &Subject) -> Vec<Target> {
     let has_one_zone = subject.has_one_zone();
     let mut places = Vec::from_iter(has_one_zone.then(|| only_zone(subject)));
     let mut assume = |scope: Scope, count: usize| {
-        let setup = vec![format!("config.{}s={count}", scope.name())];
+        let setup = vec![Intervention::places(scope.name(), count)];
         let Ok(spread) = subject.with(&setup) else { return };
         let numbers = spread.unlike_places(scope.name());
         let all = numbers.into_iter().filter_map(|number| targets::place(&spread, scope, number));

@@ -6,7 +6,7 @@ use super::loss::{Loss, Standards};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
-use crate::what_if::{Subject, backlog, chance, counts, dead_letters, key_of, outcomes};
+use crate::what_if::{Action, Intervention, Key, Subject, TimedFault, backlog, chance, counts, dead_letters, outcomes};
 use crate::{Error, Result};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -71,7 +71,7 @@ impl Experiment {
         check(lasts, options)?;
         let Steady { subject, peak, notes } = Steady::of(file, lasts)?;
         let run = |lasts: Span| -> Result<_> {
-            let healthy = subject.run_with_graph(&[duration(lasts.times(2))])?;
+            let healthy = subject.run_with_graph(&[Intervention::duration(lasts.times(2))])?;
             Ok((Standards::of(&file.written, outcomes(&healthy)), healthy))
         };
         let (mut standards, mut healthy) = run(lasts)?;
@@ -100,9 +100,9 @@ impl Experiment {
     }
 
     /// The same for the system with a cure. An answer is late no later than here.
-    pub(super) fn with(&self, changes: &[String]) -> Result<Self> {
+    pub(super) fn with(&self, changes: &[Intervention]) -> Result<Self> {
         let subject = self.subject.with(changes)?;
-        let healthy = subject.run(&[duration(self.healthy.duration)], None)?;
+        let healthy = subject.run(&[Intervention::duration(self.healthy.duration)], None)?;
         let mut changed = Self { peak: self.peak, ..Self::of_run(subject, healthy, &self.objective, &self.options) };
         changed.standards.tighten(&self.standards, &str::to_owned);
         Ok(changed)
@@ -111,7 +111,7 @@ impl Experiment {
     /// The same system under a further seed.
     pub(super) fn with_seed(&self, seed: u64) -> Result<Self> {
         // TOML has no greater numbers.
-        self.with(&[format!("seed={}", seed & i64::MAX as u64)])
+        self.with(&[Key::of(&["seed"]).set(seed & i64::MAX as u64)])
     }
 
     /// For faults that are half as long as this healthy run.
@@ -240,7 +240,7 @@ impl Experiment {
     }
 
     fn has_backlog_for_long(&self) -> Result<bool> {
-        let run = self.subject.run(&[duration(self.lasts.max(USUAL).times(8))], None)?;
+        let run = self.subject.run(&[Intervention::duration(self.lasts.max(USUAL).times(8))], None)?;
         Ok(backlog(&run).is_some())
     }
 
@@ -263,35 +263,33 @@ impl Experiment {
     }
 
     /// The changes that make the file a run with this failure.
-    pub(super) fn changes(&self, target: &Target, fault: Fault, length: Span) -> Vec<String> {
+    pub(super) fn changes(&self, target: &Target, fault: Fault, length: Span) -> Vec<Intervention> {
         self.changes_for(target, fault, self.length_of(fault), length)
     }
 
     /// The same for a fault that `lasts` another time.
-    fn changes_for(&self, target: &Target, fault: Fault, lasts: Span, length: Span) -> Vec<String> {
+    fn changes_for(&self, target: &Target, fault: Fault, lasts: Span, length: Span) -> Vec<Intervention> {
         let who = Value::from(target.nodes.clone());
-        let entry = |lasts: Span, what: String| format!("{{ at = \"{}\", for = \"{lasts}\", {what} }}", self.begins());
-        let timed = |what: String| format!("fault=[{}]", entry(lasts, what));
-        let outlasting = |what: String| format!("fault=[{}]", entry(self.failover(target) + lasts, what));
+        let entry = |lasts, action| TimedFault { at: self.begins(), lasts: Some(lasts), action };
+        let timed = |action| Intervention::faults([entry(lasts, action)]);
+        let outlasting = |action| Intervention::faults([entry(self.failover(target) + lasts, action)]);
         // A crashed instance is away until it has started again. That time is part of the fault, so that the four can be compared.
         let crash = |(startup, nodes): (Span, Vec<String>)| {
             let lasts = Span::from_nanos(lasts.as_nanos().saturating_sub(startup.as_nanos()));
-            entry(lasts.max(Span::from_millis(1)), format!("crash = {}", Value::from(nodes)))
+            entry(lasts.max(Span::from_millis(1)), Action::Crash(nodes.into()))
         };
         let failure = match fault {
-            Fault::Slow => timed(format!("slow = {{ who = {who}, work = {} }}", self.options.slow)),
-            Fault::Errors => timed(format!("errors = {{ who = {who} }}")),
-            Fault::Crash | Fault::LongCrash => {
-                format!("fault=[{}]", Vec::from_iter(target.by_startup().into_iter().map(crash)).join(", "))
-            }
+            Fault::Slow => timed(Action::Slow { who, work: self.options.slow }),
+            Fault::Errors => timed(Action::Errors { who }),
+            Fault::Crash | Fault::LongCrash => Intervention::faults(target.by_startup().into_iter().map(crash)),
             // "rest" would leave clients connected.
-            Fault::CutOff => timed(format!("partition = [{who}, \"*\"]")),
-            Fault::Failover => outlasting(format!("crash = {who}")),
-            Fault::SilentFailover => outlasting(format!("partition = [{who}, \"*\"]")),
-            Fault::Peak | Fault::Growth | Fault::LongPeak => timed(format!("surge = {}", self.options.peak)),
-            Fault::Rollout => format!("{}=\"{}\"", key_of(&target.name, "release.at"), self.begins()),
+            Fault::CutOff => timed(Action::Partition([who, "*".into()])),
+            Fault::Failover => outlasting(Action::Crash(who)),
+            Fault::SilentFailover => outlasting(Action::Partition([who, "*".into()])),
+            Fault::Peak | Fault::Growth | Fault::LongPeak => timed(Action::Surge(self.options.peak)),
+            Fault::Rollout => Key::service(&target.name, &["release", "at"]).set(self.begins()),
         };
-        [&target.setup[..], &[duration(length), failure]].concat()
+        [&target.setup[..], &[Intervention::duration(length), failure]].concat()
     }
 
     fn failover(&self, primary: &Target) -> Span {
@@ -399,7 +397,7 @@ impl Experiment {
         }
         let length = self.lasts.times(LENGTHS[rung]);
         if self.baselines[rung].get().is_none() {
-            let run = self.subject.run(&[duration(length)], None)?;
+            let run = self.subject.run(&[Intervention::duration(length)], None)?;
             let baseline = match run.end {
                 End::Finished if self.standards.collapses(outcomes(&run)) => Baseline::Collapsed,
                 End::Finished => Baseline::Healthy(outcomes(&run).clone()),
@@ -431,8 +429,4 @@ fn check(lasts: Span, options: &Options) -> Result<()> {
         return Err(Error::input(message, "choose --peak from 2 to 100"));
     }
     Ok(())
-}
-
-pub(super) fn duration(length: Span) -> String {
-    format!("duration=\"{length}\"")
 }

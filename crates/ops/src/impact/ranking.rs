@@ -1,8 +1,9 @@
 //! The result: a row for each target, and the scenarios that repeat its runs.
 
-use super::experiment::{Experiment, duration};
+use super::experiment::Experiment;
 use super::{Cure, Fault, Loss, Scope, Target, notes, objective};
-use crate::{Result, changes};
+use crate::Result;
+use crate::what_if::{Intervention, applied};
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Share, Span, Text};
@@ -227,14 +228,14 @@ impl Ranking {
         let mut variants = Table::new();
         for (fault, loss) in row.faults() {
             let changes = experiment.changes(&row.target, fault, loss.duration);
-            variants.insert(fault.name().to_owned(), changes::table_of("", &changes)?.into());
+            variants.insert(fault.name().to_owned(), applied(Table::new(), &changes)?.into());
         }
         let (fault, _) = row.worst();
         for Tried { cure, loss, target, .. } in row.helpful() {
-            let changes = [experiment.changes(target, fault, loss.duration), cure.changes.clone()].concat();
-            variants.insert(format!("{}, with {}", fault.name(), cure.name), changes::table_of("", &changes)?.into());
+            let changes = [experiment.changes(target, fault, loss.duration), cure.interventions.clone()].concat();
+            variants.insert(format!("{}, with {}", fault.name(), cure.name), applied(Table::new(), &changes)?.into());
         }
-        let mut file = experiment.subject.table(&[duration(experiment.healthy.duration)])?;
+        let mut file = experiment.subject.table(&[Intervention::duration(experiment.healthy.duration)])?;
         let what = match row.losses[..] {
             [(fault, _)] => format!("{} {}", row.target.name, fault.verb()),
             _ => format!("{} fails", row.target.label()),

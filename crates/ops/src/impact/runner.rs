@@ -154,7 +154,7 @@ impl<'r, 'c> Runner<'r, 'c> {
         let (fault, uncured) = row.worst();
         let candidates = self.each(cures.len(), &|number| {
             let mut cure = cures[number].clone();
-            let system = experiment.with(&cure.changes).ok()?;
+            let system = experiment.with(&cure.interventions).ok()?;
             let target = moved(&system, &row.target, fault)?;
             let loss = system.run(&target, fault).ok()?.judged_like(uncured);
             cure.manifests = manifests::of(&experiment.subject, &target, &cure);

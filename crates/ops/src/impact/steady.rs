@@ -3,9 +3,8 @@
 //! A fault begins a few seconds into its run. Without these changes it would meet the instances of the night, empty caches,
 //! and no batch job.
 
-use super::experiment::duration;
 use crate::Result;
-use crate::what_if::{Subject, key_of};
+use crate::what_if::{Intervention, Key, Subject};
 use faultlab_architecture::operations::Release;
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -32,7 +31,7 @@ impl Steady {
         let mut notes = Vec::from_iter(file.notes().into_iter().chain(file.note_on_brokers()));
         for (name, settings) in file.services() {
             if let Some(load) = settings.load.filter(|load| load.0.lasts.is_some() || !load.0.from.is_zero()) {
-                changes.push(format!("{}={}", key_of(name, "load"), load.0.rate));
+                changes.push(Key::service(name, &["load"]).set(load.0.rate));
                 notes.push(format!(
                     "The load of {name} goes on all the time, because a failure may come while it does."
                 ));
@@ -53,7 +52,7 @@ impl Steady {
                 count(service.instances as u64, "instance")
             ));
         }
-        let changes: Vec<String> = scaled.into_iter().flat_map(|service| service.changes).collect();
+        let changes: Vec<_> = scaled.into_iter().flat_map(|service| service.changes).collect();
         Ok(Self { subject: subject.with(&changes)?, peak, notes })
     }
 }
@@ -61,7 +60,7 @@ impl Steady {
 /// The queues in which messages wait for a consumer during three quarters of a run. Just above the limit of its consumers, a backlog
 /// grows too slowly to be told from chance, but it hardly ever empties.
 pub(super) fn strained_queues(subject: &Subject, length: Span) -> Result<Vec<String>> {
-    let run = subject.run_with_graph(&[duration(length)])?;
+    let run = subject.run_with_graph(&[Intervention::duration(length)])?;
     let Some(graph) = run.graph() else { return Ok(Vec::new()) };
     let is_strained = |delivery: &&Call| {
         let [queue, consumer] = [delivery.from, delivery.to].map(|node| &graph.nodes[node]);
@@ -74,7 +73,7 @@ pub(super) fn strained_queues(subject: &Subject, length: Span) -> Result<Vec<Str
 }
 
 /// The changes that put off the file's own releases beyond any run, and make their versions sound. They keep their way of rolling out.
-fn without_releases(file: &Subject) -> Vec<String> {
+fn without_releases(file: &Subject) -> Vec<Intervention> {
     let mut changes = Vec::new();
     for (name, settings) in file.services() {
         let Some(release) = settings.release else { continue };
@@ -86,8 +85,7 @@ fn without_releases(file: &Subject) -> Vec<String> {
             converts: false,
             ..release.0
         };
-        let (key, release) = file.set(name, "release", &sound);
-        changes.push(format!("{key}={release}"));
+        changes.push(file.set(name, "release", &sound));
     }
     changes
 }

@@ -1,5 +1,6 @@
 //! What can fail in an architecture, and in which ways.
 
+use crate::what_if::Intervention;
 use crate::what_if::Subject;
 use faultlab_architecture::Config;
 use faultlab_core::engine::Span;
@@ -151,7 +152,7 @@ pub struct Target {
     /// Whether an import has only guessed that it exists, or that requests need it.
     pub is_unconfirmed: bool,
     /// The changes that say this.
-    pub(super) setup: Vec<String>,
+    pub(super) setup: Vec<Intervention>,
     /// The services that are affected.
     pub(super) services: Vec<Affected>,
     /// The nodes, as a selector names them.

@@ -1,7 +1,6 @@
 //! What `impact` and `capacity` share: they run a user's scenario many times, each time with other settings.
-//!
-//! A change is written as for `--set`. So the user can repeat every run, and paste every change into the file.
 
+mod intervention;
 mod normal;
 mod notes;
 mod places;
@@ -9,10 +8,10 @@ mod results;
 mod scaled;
 mod settings;
 
+pub(super) use intervention::{Action, Intervention, Key, TimedFault, as_arguments};
 pub(super) use normal::{Normal, chance, counts, percentile_99};
 pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
 pub(super) use scaled::Scaled;
-pub(super) use settings::key_of;
 
 use crate::changes;
 use crate::load::max_events;
@@ -92,32 +91,42 @@ impl Subject {
     }
 
     /// The same with these changes, which must leave a valid scenario.
-    pub(super) fn with(&self, changes: &[String]) -> Result<Self> {
+    pub(super) fn with(&self, changes: &[Intervention]) -> Result<Self> {
         let scenario = self.read(changes)?;
         Ok(Self::new(self.name.clone(), self.pattern, &*scenario, self.table(changes)?, self.cancellation.clone()))
     }
 
     /// The file with these changes.
-    pub(super) fn table(&self, changes: &[String]) -> Result<Table> {
-        changes::applied(self.written.clone(), changes).map_err(Error::BadChange)
+    pub(super) fn table(&self, changes: &[Intervention]) -> Result<Table> {
+        applied(self.written.clone(), changes)
     }
 
-    pub(super) fn read(&self, changes: &[String]) -> Result<Box<dyn AnyScenario>> {
+    pub(super) fn read(&self, changes: &[Intervention]) -> Result<Box<dyn AnyScenario>> {
         // Reading can take longer than the run, so a search that is cancelled must not go on with it.
         if self.cancellation.as_ref().is_some_and(Cancellation::is_cancelled) {
             return Err(Error::Cancelled);
         }
-        let (scenario, _) = load_table(&[self.pattern], &self.name, &self.table(changes)?, changes)?;
+        let (scenario, _) = load_table(&[self.pattern], &self.name, &self.table(changes)?, &as_arguments(changes))?;
         Ok(scenario.with_cancellation(self.cancellation.as_ref()))
     }
 
-    pub(super) fn run(&self, changes: &[String], seed: Option<u64>) -> Result<RunReport> {
+    pub(super) fn run(&self, changes: &[Intervention], seed: Option<u64>) -> Result<RunReport> {
         Ok(self.read(changes)?.run(&RunOptions { seed, trace: false }))
     }
 
-    pub(super) fn run_with_graph(&self, changes: &[String]) -> Result<RunReport> {
+    pub(super) fn run_with_graph(&self, changes: &[Intervention]) -> Result<RunReport> {
         Ok(self.read(changes)?.run_with_graph(&RunOptions::default()))
     }
+}
+
+/// A file with these changes.
+pub(super) fn applied(file: Table, changes: &[Intervention]) -> Result<Table> {
+    let mut file = Value::Table(file);
+    for change @ Intervention { key, value } in changes {
+        changes::set(&mut file, &key.0, value.clone()).map_err(|what| Error::BadChange(format!("{change}: {what}")))?;
+    }
+    let Value::Table(table) = file else { unreachable!("only what is within the table changes") };
+    Ok(table)
 }
 
 /// The settings of a scenario of services. That of another pattern has no service.

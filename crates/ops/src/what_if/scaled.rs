@@ -2,7 +2,7 @@
 //!
 //! A run could show that, but would have to last many minutes. So a short one with all the instances that there may be shows the demand.
 
-use super::{Subject, key_of};
+use super::{Intervention, Key, Subject};
 use faultlab_architecture::operations::{Scale, ScaleOn};
 use faultlab_architecture::{self as architecture, ScaleProfile};
 use faultlab_core::engine::{Share, Span};
@@ -20,7 +20,7 @@ pub(crate) struct Scaled {
     pub(crate) name: String,
     pub(crate) instances: usize,
     /// The changes that let a run begin in this state.
-    pub(crate) changes: [String; 2],
+    pub(crate) changes: [Intervention; 2],
 }
 
 /// A service that has an autoscaler.
@@ -48,7 +48,7 @@ impl Subject {
 
     /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
     pub(crate) fn scaled(&self, length: Option<Span>) -> Vec<Scaled> {
-        let length = length.map(|length| format!("duration={length}"));
+        let length = length.map(Intervention::duration);
         let with_sizes = |halvings| {
             let sized = |it: Autoscaled| self.sized(it, it.sampled(halvings), it.sampled(halvings));
             self.autoscaled().flat_map(sized).chain(length.clone()).collect::<Vec<_>>()
@@ -82,7 +82,7 @@ impl Subject {
 
     /// Whether the instances of a service never look busy enough for its autoscaler to add any. Too few workers or a small pool may
     /// keep their cores idle however great the demand is. The changes give the other services `ample` instances.
-    fn is_stuck(&self, autoscaled: Autoscaled, demand: u64, ample: &[String]) -> bool {
+    fn is_stuck(&self, autoscaled: Autoscaled, demand: u64, ample: &[Intervention]) -> bool {
         let Some(threshold) = autoscaled.threshold() else { return false };
         // So few instances that each should be clearly beyond the threshold, as a growing load would make it.
         let few = (demand / (threshold + 100_000)).max(1);
@@ -112,9 +112,9 @@ impl Subject {
     }
 
     /// The changes that give a service so many instances at first, and at least.
-    fn sized(&self, Autoscaled { name, scale, .. }: Autoscaled, instances: u64, least: u64) -> [String; 2] {
-        let (key, scale) = self.set(name, "scale", &Scale { min: Some(least as u32), ..scale });
-        [format!("{}={instances}", key_of(name, "instances")), format!("{key}={scale}")]
+    fn sized(&self, Autoscaled { name, scale, .. }: Autoscaled, instances: u64, least: u64) -> [Intervention; 2] {
+        let scale = self.set(name, "scale", &Scale { min: Some(least as u32), ..scale });
+        [Key::service(name, &["instances"]).set(instances), scale]
     }
 }
 

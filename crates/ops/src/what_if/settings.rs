@@ -1,12 +1,11 @@
 //! What the typed settings of a file say, and the changes that give them other values.
 
-use super::Subject;
+use super::{Intervention, Key, Subject};
 use crate::changes::get;
 use faultlab_architecture::calls::{Call, CallSettings, Pool};
 use faultlab_architecture::{Route, Service, service_in};
 use faultlab_core::engine::{Rate, Span};
 use faultlab_experiment::minimal;
-use faultlab_scenario::Document;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
@@ -52,11 +51,11 @@ impl Subject {
     }
 
     /// The calls to a service and its endpoints, each with the key by which a change names it. Of calls with one key, this has the first.
-    pub(crate) fn keyed_calls(&self, service: &str) -> Vec<(String, &Call)> {
-        let mut found: Vec<(String, &Call)> = Vec::new();
+    pub(crate) fn keyed_calls(&self, service: &str) -> Vec<(Key, &Call)> {
+        let mut found: Vec<(Key, &Call)> = Vec::new();
         for (route, call) in self.config.routes().flat_map(|route| route.calls().map(move |call| (route, call))) {
             for name in call.targets().filter(|name| service_in(name) == service) {
-                let key = format!("{}.{}", key_of_calls(route), Document::key(name));
+                let key = key_of_calls(route).join(&[name]);
                 if found.iter().all(|(other, _)| *other != key) {
                     found.push((key, call));
                 }
@@ -66,12 +65,12 @@ impl Subject {
     }
 
     /// The same, each with the settings that the file gives it.
-    pub(crate) fn call_settings(&self, service: &str) -> impl Iterator<Item = (String, CallSettings)> {
+    pub(crate) fn call_settings(&self, service: &str) -> impl Iterator<Item = (Key, CallSettings)> {
         self.keyed_calls(service).into_iter().map(|(key, call)| (key, call.settings().or(&self.config.calls)))
     }
 
     /// The pools of the calls to a service, each with the key of its call.
-    pub(crate) fn pools(&self, service: &str) -> impl Iterator<Item = (String, Pool)> {
+    pub(crate) fn pools(&self, service: &str) -> impl Iterator<Item = (Key, Pool)> {
         self.call_settings(service).filter_map(|(key, settings)| Some((key, settings.pool?.0)))
     }
 
@@ -93,25 +92,22 @@ impl Subject {
     }
 
     /// The changes with which caches begin as after a long time in service.
-    pub(crate) fn aged_caches(&self) -> Vec<String> {
+    pub(crate) fn aged_caches(&self) -> Vec<Intervention> {
         let cached = self.services_with(|service| service.cache.is_some() && service.aged_cache.is_none());
-        cached.into_iter().map(|name| format!("{}=true", key_of(name, "aged_cache"))).collect()
+        cached.into_iter().map(|name| Key::service(name, &["aged_cache"]).set(true)).collect()
     }
 
     /// The changes that make clients ask at a steady rate.
-    pub(crate) fn at_rate(&self, rate: Rate) -> Vec<String> {
-        let said = |keys: &[&str]| get(&self.written, keys).is_some();
-        let mut changes = vec![format!("workload.pace.rate={rate}")];
-        changes.extend(said(&["workload", "pace", "think"]).then(|| "workload.pace.think=".to_owned()));
-        changes.extend(said(&["workload", "curve"]).then(|| "workload.curve=".to_owned()));
-        changes
+    pub(crate) fn at_rate(&self, rate: Rate) -> Vec<Intervention> {
+        let others = [&["workload", "pace", "think"][..], &["workload", "curve"]].into_iter();
+        let said = others.filter(|keys| get(&self.written, keys).is_some());
+        [Intervention::rate(rate)].into_iter().chain(said.map(|keys| Key::of(keys).remove())).collect()
     }
 
     /// A table of settings as a change writes it under this key: without the defaults. `--set` replaces a table and `[[change]]` adds to
     /// it, so for both to give the same, it keeps the fields that the file has there.
-    pub(crate) fn concise<T: Serialize + DeserializeOwned + PartialEq>(&self, key: &str, settings: &T) -> Value {
-        let keys = crate::changes::keys(key).unwrap_or_default();
-        let written = get(&self.written, &Vec::from_iter(keys.iter().map(String::as_str)));
+    pub(crate) fn concise<T: Serialize + DeserializeOwned + PartialEq>(&self, key: &Key, settings: &T) -> Value {
+        let written = get(&self.written, &key.parts());
         let all = Table::try_from(settings).expect("settings are a table");
         let is_written = |name: &str| written.is_some_and(|written| written.get(name).is_some());
         let with = |names: &[&String]| {
@@ -121,23 +117,20 @@ impl Subject {
         with(&minimal(all.keys().collect(), |names| T::deserialize(with(names)).is_ok_and(|read| read == *settings)))
     }
 
-    /// The key and the value of the change that gives a service this table of settings.
-    pub(crate) fn set<T>(&self, service: &str, setting: &str, settings: &T) -> (String, Value)
+    /// The change that gives a service this table of settings.
+    pub(crate) fn set<T>(&self, service: &str, setting: &str, settings: &T) -> Intervention
     where
         T: Serialize + DeserializeOwned + PartialEq,
     {
-        let key = key_of(service, setting);
+        let key = Key::service(service, &[setting]);
         let value = self.concise(&key, settings);
-        (key, value)
+        key.set(value)
     }
 }
 
-/// The key of a service's setting, as a change names it.
-pub(crate) fn key_of(service: &str, setting: &str) -> String {
-    format!("config.services.{}.{setting}", Document::key(service))
-}
-
-fn key_of_calls(Route { service, endpoint, .. }: Route) -> String {
-    let endpoint = endpoint.map(|name| format!("endpoints.{}.", Document::key(name))).unwrap_or_default();
-    key_of(service, &(endpoint + "calls"))
+fn key_of_calls(Route { service, endpoint, .. }: Route) -> Key {
+    match endpoint {
+        Some(name) => Key::service(service, &["endpoints", name, "calls"]),
+        None => Key::service(service, &["calls"]),
+    }
 }
