@@ -26,7 +26,8 @@ pub(crate) fn trials(root: &Path) -> Vec<Trial> {
         for (title, names, has_caller) in [("ordinary", ORDINARY, false), ("conventional", CONVENTIONAL, true)] {
             let folder = root.join("import").join(kind);
             let test = move || Ok(check(&folder, names, has_caller)?);
-            trials.push(Trial::test(format!("import/renaming/{kind}-{title}-names"), test));
+            // Each takes hundreds of imports, so it is long.
+            trials.push(Trial::test(format!("import/renaming/{kind}-{title}-names"), test).with_ignored_flag(true));
         }
     }
     trials

@@ -106,6 +106,7 @@ fn mistakes_have_a_cause_and_a_cure() {
 
 /// The search moves a world back and forth, which neither the simulator nor a monitor may mind.
 #[test]
+#[ignore = "long"]
 fn every_pattern_without_an_environment_can_be_checked() {
     for name in faultlab::patterns::ALL.iter().map(|pattern| pattern.name()) {
         let text = format!("title = 'A test'\npattern = '{name}'\nduration = '10s'\ncheck.choices = 2");

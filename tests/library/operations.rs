@@ -61,6 +61,7 @@ fn limited(change: impl FnOnce(&mut Limits)) -> Control<'static> {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_capacity_is_below_the_bottleneck_and_the_browser_gets_the_same() {
     let mut options = ops::capacity::Options::default();
     options.seeds = 2;

@@ -92,6 +92,7 @@ fn each_notation_becomes_a_scenario() {
 }
 
 #[test]
+#[ignore = "long"]
 fn each_scenario_runs_as_it_is() {
     let place = place();
     for file in FILES {

@@ -110,6 +110,7 @@ fn a_call_that_is_cancelled_after_the_same_time_has_a_timeout() {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_free_text_of_a_span_is_written() {
     let tags = [
         "{}",

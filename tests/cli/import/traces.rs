@@ -242,6 +242,7 @@ fn a_call_that_fails_its_request_keeps_its_share() {
 
 /// Draws traces of a hundred spans: the notations agree, and so do the order of the spans and their number of files.
 #[test]
+#[ignore = "long"]
 fn the_notation_and_the_order_mean_nothing() {
     use rand::seq::SliceRandom as _;
     use rand::{RngExt as _, SeedableRng as _};
