@@ -1,7 +1,6 @@
 //! Changes to the settings of a scenario file, written as `KEY=VALUE`.
 
 use crate::Error;
-use crate::what_if::Key;
 use serde::Deserialize as _;
 use toml::de::{DeTable, Deserializer};
 use toml::{Table, Value};
@@ -92,19 +91,6 @@ pub(crate) fn parsed<T: std::str::FromStr>(table: &Table, keys: &[&str]) -> Opti
 /// The entries of a table; none if there is no table.
 pub(crate) fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
     table.and_then(Value::as_table).into_iter().flatten()
-}
-
-/// All settings of this name at any depth, each with its whole key.
-pub(crate) fn all_named<'t>(table: &'t Table, name: &str) -> Vec<(Key, &'t Value)> {
-    let mut open: Vec<_> = table.iter().map(|(key, value)| (Key::of(&[key]), value)).collect();
-    let mut found = Vec::new();
-    while let Some((path, value)) = open.pop() {
-        found.extend(value.get(name).map(|setting| (path.join(&[name]), setting)));
-        open.extend(entries(Some(value)).map(|(key, inner)| (path.join(&[key]), inner)));
-        let items = value.as_array().into_iter().flatten().enumerate();
-        open.extend(items.map(|(index, item)| (path.join(&[&index.to_string()]), item)));
-    }
-    found
 }
 
 /// The same as [`get`], to change it.

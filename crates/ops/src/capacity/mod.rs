@@ -104,10 +104,8 @@ impl Capacity {
         let answer = self.faulty.as_ref().unwrap_or(&self.healthy);
         let trial = answer.best_failure().or(answer.failing())?;
         let Situation { subject, changes, .. } = &self.situation;
-        Some((
-            as_arguments(&[changes.clone(), self.setting.settled(subject, trial.value)?].concat()),
-            trial.report.seed,
-        ))
+        let changes = [changes.clone(), self.setting.settled(subject, trial.value)?].concat();
+        Some((as_arguments(&changes), trial.report.seed))
     }
 
     /// If the service that limits a run has an autoscaler: how many instances it had at most, and how many it may have.

@@ -3,9 +3,10 @@
 use super::Options;
 use super::sample::Sampling;
 use super::setting::{self, Setting};
-use crate::changes::{all_named, get, parsed};
+use crate::changes::{get, parsed};
 use crate::what_if::{
-    Action, Intervention, Key, SERVICES, Subject, TimedFault, USUAL_PLACES, as_arguments, chance, unfinished_release,
+    Action, Intervention, Key, SERVICES, Subject, TimedFault, USUAL_PLACES, all_named, as_arguments, chance,
+    unfinished_release,
 };
 use crate::{Error, Result};
 use faultlab_architecture as architecture;

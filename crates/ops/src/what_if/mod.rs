@@ -12,6 +12,7 @@ pub(super) use intervention::{Action, Intervention, Key, TimedFault, as_argument
 pub(super) use normal::{Normal, chance, counts, percentile_99};
 pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
 pub(super) use scaled::Scaled;
+pub(super) use settings::all_named;
 
 use crate::changes;
 use crate::load::max_events;

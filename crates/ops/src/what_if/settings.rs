@@ -1,7 +1,7 @@
 //! What the typed settings of a file say, and the changes that give them other values.
 
 use super::{Intervention, Key, Subject};
-use crate::changes::get;
+use crate::changes::{entries, get};
 use faultlab_architecture::calls::{Call, CallSettings, Pool};
 use faultlab_architecture::{Route, Service, service_in};
 use faultlab_core::engine::{Rate, Span};
@@ -126,6 +126,19 @@ impl Subject {
         let value = self.concise(&key, settings);
         key.set(value)
     }
+}
+
+/// All settings of this name at any depth, each with its whole key.
+pub(crate) fn all_named<'t>(table: &'t Table, name: &str) -> Vec<(Key, &'t Value)> {
+    let mut open: Vec<_> = table.iter().map(|(key, value)| (Key::of(&[key]), value)).collect();
+    let mut found = Vec::new();
+    while let Some((path, value)) = open.pop() {
+        found.extend(value.get(name).map(|setting| (path.join(&[name]), setting)));
+        open.extend(entries(Some(value)).map(|(key, inner)| (path.join(&[key]), inner)));
+        let items = value.as_array().into_iter().flatten().enumerate();
+        open.extend(items.map(|(index, item)| (path.join(&[&index.to_string()]), item)));
+    }
+    found
 }
 
 fn key_of_calls(Route { service, endpoint, .. }: Route) -> Key {

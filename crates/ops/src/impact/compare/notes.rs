@@ -2,10 +2,10 @@
 
 use super::renames::old_name;
 use super::versions::Versions;
-use crate::changes::{all_named, get};
+use crate::changes::get;
 use crate::impact::experiment::Experiment;
 use crate::impact::{Ranking, Row, Scope};
-use crate::what_if::Subject;
+use crate::what_if::{Subject, all_named};
 use faultlab_architecture::{Guessed, Service};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;
