@@ -5,6 +5,7 @@
 use faultlab_core::engine::NodeId;
 use faultlab_ptrace::SourceScanner;
 use memchr::{memmem, memrchr};
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) static SCANNER: SourceScanner = SourceScanner::new(checks_in);
@@ -25,11 +26,13 @@ const HELPERS: [&str; 2] = ["always", "Always"];
 fn checks_in(code: &[u8]) -> Vec<String> {
     let mut checks = Vec::new();
     let mut helpers = BTreeSet::from(HELPERS.map(String::from));
-    for (start, line) in lines_from(code, MARK) {
-        let line = &line[MARK.len()..];
+    for (start, rest) in behind(code, MARK) {
+        let line = rest.lines().next().unwrap_or_default();
         let words = line.to_lowercase();
         // The kind may be a placeholder.
-        if (words.starts_with("always") || words.starts_with(['{', '%', '$'])) && may_hold(&words) {
+        let may_be_always = words.starts_with("always") || words.starts_with(['{', '%', '$']);
+        let is_only_for_failures = words.contains("false") && !words.contains("true");
+        if may_be_always && !is_only_for_failures {
             let name = literal_name(line).unwrap_or_default();
             helpers.extend(name.is_empty().then(|| helper_around(&code[..start], line)).flatten());
             checks.push(name.into());
@@ -37,11 +40,12 @@ fn checks_in(code: &[u8]) -> Vec<String> {
     }
     for helper in helpers {
         let opening = format!("{helper}(");
-        for (start, line) in lines_from(code, &opening) {
+        for (start, arguments) in behind(code, &opening) {
             let is_whole = code[..start].last().is_none_or(|byte| !is_in_word(char::from(*byte)));
-            let quoted = line[opening.len()..].strip_prefix(QUOTES).filter(|_| is_whole);
-            let parts = quoted.and_then(|rest| rest.split_once(QUOTES));
-            if let Some((name, _)) = parts.filter(|(name, rest)| name.chars().all(is_in_name) && may_hold(rest)) {
+            let quoted = arguments.trim_start().strip_prefix(QUOTES).filter(|_| is_whole);
+            let Some((name, rest)) = quoted.and_then(|rest| rest.split_once(QUOTES)) else { continue };
+            let is_only_for_failures = rest.trim_start_matches(',').trim_start().to_lowercase().starts_with("false");
+            if name.chars().all(is_in_name) && !is_only_for_failures {
                 checks.push(format!("{opening}\"{name}\")"));
             }
         }
@@ -49,20 +53,14 @@ fn checks_in(code: &[u8]) -> Vec<String> {
     checks
 }
 
-/// Each place of `start` outside of comments, and its line from there on.
-fn lines_from<'c>(code: &'c [u8], start: &'c str) -> impl Iterator<Item = (usize, String)> + 'c {
-    memmem::find_iter(code, start).filter_map(|at| {
-        let before = code[memrchr(b'\n', &code[..at]).map_or(0, |end| end + 1)..at].trim_ascii_start();
-        let rest = String::from_utf8_lossy(&code[at..code.len().min(at + start.len() + MAX_STATEMENT)]);
+/// Each place of a text outside of comments, with what follows it.
+fn behind<'c>(code: &'c [u8], text: &'c str) -> impl Iterator<Item = (usize, Cow<'c, str>)> {
+    memmem::find_iter(code, text).filter_map(|start| {
+        let before = code[memrchr(b'\n', &code[..start]).map_or(0, |end| end + 1)..start].trim_ascii_start();
         let is_comment = before.starts_with(b"#") || before.starts_with(b"//");
-        rest.lines().next().filter(|_| !is_comment).map(|line| (at, line.into()))
+        let rest = &code[start + text.len()..];
+        (!is_comment).then(|| (start, String::from_utf8_lossy(&rest[..rest.len().min(MAX_STATEMENT)])))
     })
-}
-
-/// A passing run never prints what can only be false.
-fn may_hold(statement: &str) -> bool {
-    let words = statement.to_lowercase();
-    !words.contains("false") || words.contains("true")
 }
 
 fn is_in_word(character: char) -> bool {
@@ -166,6 +164,7 @@ mod tests {
             (r#"if not ok: print("faultlab: always " + name + " false")"#, &[]),
             (r#"print("faultlab: sometimes retried")"#, &[]),
             ("kit.Always('paid', ok); is_always('x', ok); always('lost', False)", &[r#"Always("paid")"#]),
+            ("always(\n    'paid',\n    ok is not False,\n)", &[r#"always("paid")"#]),
             ("def say(self, n): print('faultlab: always %s' % n)\nit.say('paid')", &["", r#"say("paid")"#]),
             ("def verify(order): print(f'faultlab: always {KIND} {order}')\nverify('order-7')", &[""]),
         ] {
