@@ -22,6 +22,8 @@ pub struct Histogram {
     min: u64,
     max: u64,
     marks: Vec<Mark>,
+    /// No quantile is lower than that of this one.
+    floor: Option<Box<Self>>,
 }
 
 /// The values up to a limit that may lie within a bucket.
@@ -53,6 +55,12 @@ impl Histogram {
             mark.count += 1;
             mark.max = mark.max.max(value);
         }
+    }
+
+    /// Counts lengths that may raise a quantile, but do not lower any.
+    pub(crate) fn record_raising(&mut self, spans: impl Iterator<Item = Span>) {
+        self.floor = Some(Box::new(self.clone()));
+        spans.for_each(|span| self.record(span));
     }
 
     /// Counts all that another has counted.
@@ -116,7 +124,8 @@ impl Histogram {
             seen += count;
             seen >= rank
         })?;
-        Some(self.rounded(Self::upper_end(self.low + bucket), rank))
+        let floor = self.floor.as_ref().and_then(|floor| floor.quantile(per_mille));
+        floor.max(Some(self.rounded(Self::upper_end(self.low + bucket), rank)))
     }
 
     /// Each length that was counted, shortest first, and rounded as a quantile is.

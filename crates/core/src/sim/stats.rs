@@ -69,7 +69,7 @@ pub struct Stats {
     /// Nodes that stopped because a write or a sync failed.
     pub disk_failures: u64,
     /// How long the operations that succeeded took. Once the run is over it also has those that failed, timed out or are
-    /// still open, if they waited longer than the median success.
+    /// still open, if they waited longer than the median success. They never lower a quantile.
     pub latency: Histogram,
     /// How long clients waited without success.
     pub(super) in_vain: Histogram,
@@ -241,9 +241,9 @@ impl Stats {
         let longest = slowest.map_or(PATIENCE, |slowest| slowest.max(PATIENCE));
         self.stuck = waits.iter().filter(|wait| **wait > longest).count() as u64;
         waits.iter().for_each(|wait| self.in_vain.record(*wait));
-        // A quick refusal or a young operation would only lower the percentiles.
+        // A quick refusal or a young operation would only hide the slow failures.
         if let Some(median) = self.latency.quantile(500) {
-            self.in_vain.values().filter(|wait| *wait > median).for_each(|wait| self.latency.record(wait));
+            self.latency.record_raising(self.in_vain.values().filter(|wait| *wait > median));
         }
     }
 
