@@ -9,7 +9,7 @@ use std::borrow::Cow;
 
 /// The text with every character that a terminal would obey written as its code. Line breaks and tabs stay.
 pub fn printable(text: &str) -> Cow<'_, str> {
-    if !text.contains(is_obeyed) {
+    if !has_obeyed(text) {
         return Cow::Borrowed(text);
     }
     let mut safe = String::with_capacity(text.len() + 16);
@@ -30,6 +30,15 @@ pub fn floor_boundary(text: &str, at: usize) -> usize {
 /// The first place from `at` on that does not lie within a letter.
 pub fn ceil_boundary(text: &str, at: usize) -> usize {
     (at..text.len()).find(|place| text.is_char_boundary(*place)).unwrap_or(text.len())
+}
+
+/// Whole pages pass through here. So only the blocks that are not plain ASCII are decoded.
+fn has_obeyed(text: &str) -> bool {
+    const BLOCK: usize = 64;
+    text.as_bytes().chunks(BLOCK).zip((0..).step_by(BLOCK)).any(|(block, start)| {
+        let is_plain = block.iter().fold(true, |all, byte| all & matches!(byte, b' '..=b'~' | b'\n'));
+        !is_plain && text[floor_boundary(text, start)..ceil_boundary(text, start + BLOCK)].contains(is_obeyed)
+    })
 }
 
 /// Control characters other than line breaks and tabs, and marks that change the direction of the text around them.
@@ -69,6 +78,13 @@ mod tests {
         let hostile = "clear\u{1b}[2J\u{1b}]0;title\u{7} back\u{8} one\u{9b}2J line\r over \u{202e}txt.exe";
         let safe = r"clear\u{1b}[2J\u{1b}]0;title\u{7} back\u{8} one\u{9b}2J line\u{d} over \u{202e}txt.exe";
         assert_eq!(printable(hostile), safe);
+    }
+
+    #[test]
+    fn a_mark_is_found_at_any_offset() {
+        for start in (0..200).map(|length| "x".repeat(length)) {
+            assert_eq!(printable(&format!("{start}\u{202e}é")), format!(r"{start}\u{{202e}}é"));
+        }
     }
 
     #[test]

@@ -218,14 +218,18 @@ impl Narrator<Msg> for Holders {
 
     fn step(&mut self, world: &World<Msg>, step: &mut Step) {
         let before = (self.holder, self.is_closed);
-        self.follow_lock(world, step);
+        let has_changed = |node| world.has_fault_changed() || world.changed().contains(&node);
+        if has_changed(LOCK) {
+            self.follow_lock(world, step);
+        }
         self.newest_token = self.newest_token.max(world.confirmed(LOCK).granted);
-        let has_all_changed = before != (self.holder, self.is_closed) || world.has_fault_changed();
         for (node, client) in world.actors::<Client>() {
-            if has_all_changed || world.changed().contains(&node) {
+            if before != (self.holder, self.is_closed) || has_changed(node) {
                 self.show_client(node, client, world, step);
             }
         }
-        self.follow_storage(world, step);
+        if has_changed(STORAGE) {
+            self.follow_storage(world, step);
+        }
     }
 }
