@@ -71,8 +71,9 @@ faultlab_scenario::settings! {
         client: Option<client::Settings> = None;
         /// With a driver or a client: the port on which each server must listen before its clients begin; 0 is any.
         ready: u16 = 0;
-        /// How long a server has for that after each start.
-        ready_within: Span = Span::from_secs(60), from Span::from_millis(1);
+        /// How long a server has for that after each start. If left out, 60 s.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        ready_within: Option<Span> = None;
         /// Other commands for some servers: [{ nodes = ["n1"], command = ["./replica"], ready = 6379 }].
         program: Vec<Program> = Vec::new();
         /// The files with which each folder begins: { "redis.conf" = "port 6379" }.

@@ -39,6 +39,7 @@ pub(crate) fn check_room() -> io::Result<()> {
 /// The folders within that of a machine. The program works in the first.
 pub(crate) const HOME: &str = "home";
 pub(crate) const TEMPORARY: &str = "tmp";
+pub(crate) const VAR_TEMPORARY: &str = "var-tmp";
 /// The home folder of its user.
 pub(crate) const USER: &str = "user";
 pub(crate) const RUN: &str = "run";
@@ -47,7 +48,7 @@ pub(crate) const SHARED_MEMORY: &str = "shm";
 pub(crate) const TRASH: &str = "trash";
 
 /// Those that lie on the disk, and those that a power failure empties.
-pub(crate) const STORED: [&str; 3] = [HOME, TEMPORARY, USER];
+pub(crate) const STORED: [&str; 4] = [HOME, TEMPORARY, USER, VAR_TEMPORARY];
 const IN_MEMORY: [&str; 3] = [RUN, SHARED_MEMORY, TRASH];
 
 /// All programs share these folders in a user's home. A machine has its own, so that its programs can add to them.

@@ -79,6 +79,7 @@ def scratch(name: str) -> None:
     for place in "/tmp", "/var/tmp", "/dev/shm", "/var/lib/faultlab", "~", "~/.cache", "~/.config", "~/.local/share":
         folder = Path(place).expanduser() / name / "inner"
         subprocess.run(["mkdir", "-p", folder], check=True)
+        assert not os.listdir(folder)
         (folder / "file").write_text("mine")
         assert (folder / "file").read_text() == "mine" and name in os.listdir(folder.parent.parent)
     say("faultlab:" + " always scratch-works true")

@@ -17,8 +17,8 @@ pub(crate) struct Rules {
     pub(crate) ignores_backoff: bool,
     /// A test that checked something could be cut off without `load_only`.
     pub(crate) allows_cut_off: bool,
-    /// The default of `ready_within`, if it was another.
-    pub(crate) ready_within: Option<Span>,
+    /// The default of `ready_within`.
+    pub(crate) ready_within: Span,
 }
 
 impl Rules {
@@ -29,7 +29,7 @@ impl Rules {
             kill_resets: is_old,
             ignores_backoff: is_old,
             allows_cut_off: is_old,
-            ready_within: is_old.then_some(Span::from_secs(10)),
+            ready_within: Span::from_secs(if is_old { 10 } else { 60 }),
         }
     }
 }

@@ -114,8 +114,7 @@ impl Session {
 
     /// How long a server has to get ready.
     pub(crate) fn ready_within(&self) -> Span {
-        let time = self.plan.config.ready_within;
-        self.tape.rules().ready_within.filter(|_| time == Config::default().ready_within).unwrap_or(time)
+        self.plan.config.ready_within.unwrap_or(self.tape.rules().ready_within)
     }
 
     /// A connection has repeated a segment in vain, and will try again at `next`. After the faults, that attempt gets through.

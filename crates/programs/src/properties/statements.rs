@@ -105,7 +105,7 @@ fn statements(line: &str) -> Vec<Result<Statement, Unreadable>> {
     };
     let windows = line.as_bytes().windows(MARK.len()).enumerate();
     let marks = windows.filter(|(_, bytes)| bytes.eq_ignore_ascii_case(MARK.as_bytes()));
-    marks.map(|(start, _)| start).filter(|start| !line[..*start].ends_with('/')).filter_map(read).collect()
+    marks.map(|(start, _)| start).filter_map(read).collect()
 }
 
 /// Reads what follows a mark. `None` if it is not meant as a statement, as the name of a logger is not.
@@ -124,8 +124,9 @@ fn parse(text: &str) -> Option<Result<Statement, Unreadable>> {
         ("sometimes", value) => (Kind::Sometimes, value != "false"),
         (_, value) => {
             let has_value = [value, &name.to_lowercase()].iter().any(|word| ["true", "false"].contains(word));
-            let is_misspelt = !text.starts_with(' ') && nearest(&verb, KINDS).is_some();
-            return (has_value || verb == "always" || is_misspelt).then_some(Err(MALFORMED));
+            // Without a colon, the mark may be the name of a user or the end of a path.
+            let is_meant = !text.starts_with(' ') && (has_value || nearest(&verb, KINDS).is_some());
+            return (is_meant || verb == "always").then_some(Err(MALFORMED));
         }
     };
     let claim = if kind == Kind::Always { ALWAYS } else { SOMETIMES };
@@ -324,6 +325,7 @@ mod tests {
             ("\x1b[31mfaultlab: always paid false\x1b[0m", "always paid Some(false) "),
             ("faultlab: always paid \x1b[33mtrue\x1b[39m", "always paid Some(true) "),
             ("\x1b[1mfaultlab:\x1b[0m always paid false", "always paid Some(false) "),
+            ("GET /faultlab: always paid false", "always paid Some(false) "),
             ("faultlab：always paid false", "always paid Some(false) "),
             ("faultlab always paid false", "always paid Some(false) "),
             ("Faultlab:ALWAYS\tpaid\tfalse", "always paid Some(false) "),
@@ -339,7 +341,12 @@ mod tests {
             assert_eq!(statements(&format!("faultlab: {wrong}")), [Err(MALFORMED)], "{wrong}");
         }
         assert_eq!(read("Event(text='faultlab: always paid false')"), Some(Err(QUOTED)));
-        for other in ["faultlab: is a simulator", "INFO:faultlab:started", "in /var/lib/faultlab debug false"] {
+        for other in [
+            "faultlab: is a simulator",
+            "INFO:faultlab:started",
+            "in /var/lib/faultlab debug false",
+            "user faultlab admin false",
+        ] {
             assert_eq!(read(other), None);
         }
     }

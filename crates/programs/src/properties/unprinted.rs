@@ -38,7 +38,8 @@ fn checks_in(code: &[u8]) -> Vec<String> {
             checks.push(name.into());
         }
     }
-    for helper in helpers {
+    // A compiled call does not have its name and its argument side by side.
+    for helper in helpers.into_iter().filter(|_| !code.contains(&0)) {
         let opening = format!("{helper}(");
         for (start, arguments) in behind(code, &opening) {
             let is_whole = code[..start].last().is_none_or(|byte| !is_in_word(char::from(*byte)));

@@ -17,7 +17,7 @@ impl Tracer {
         // A compiled program has the same words among its constants.
         let Some(first) = words.first().filter(|_| memchr(0, bytes).is_none()) else { return };
         text.extend(bytes);
-        if memmem::find(&text, first.as_bytes()).is_some() {
+        if memmem::find(&text.to_ascii_lowercase(), first.as_bytes()).is_some() {
             let is_watched = |line: &&str| words.iter().all(|word| line.to_lowercase().contains(word));
             for line in String::from_utf8_lossy(&text).lines().filter(is_watched) {
                 self.report(Notice::Diverted(line.into()));

@@ -2,7 +2,7 @@
 
 use super::clock::{EPOCH, SECOND};
 use crate::Folder;
-use crate::folder::{HOME, RUN, SHARED_MEMORY, STORED, TEMPORARY, USER};
+use crate::folder::{HOME, RUN, SHARED_MEMORY, STORED, TEMPORARY, USER, VAR_TEMPORARY};
 use crate::launch::USER_HOME;
 use nix::unistd::{User, geteuid};
 use rustix::fs::{AtFlags, CWD, Timespec, Timestamps, utimensat};
@@ -18,7 +18,7 @@ const FOLDERS: [(&str, &str); 7] = [
     ("/run", RUN),
     ("/var/run", RUN),
     ("/tmp", TEMPORARY),
-    ("/var/tmp", TEMPORARY),
+    ("/var/tmp", VAR_TEMPORARY),
     (USER_HOME, USER),
 ];
 
@@ -43,7 +43,7 @@ impl Places {
         let first = Path::new(rest.components().next().map_or("".as_ref(), |part| part.as_os_str()));
         let mut inside = self.root.join(folder);
         match folder {
-            TEMPORARY if !inside.join(first).exists() && is_installed(name, first) => return None,
+            TEMPORARY | VAR_TEMPORARY if !inside.join(first).exists() && is_installed(name, first) => return None,
             // What the machine lacks is read from the real home.
             USER => {
                 let lacking = rest.ancestors().take_while(|part| !inside.join(part).exists()).last();

@@ -63,8 +63,9 @@ pub(super) fn set(tracer: &mut Tracer, thread: &mut Thread) -> Answer {
         return PASS;
     };
     if !is_known(option(thread)) {
-        if !tracer.network.sockets[socket].is_netlink {
-            let (level, name) = option(thread);
+        let (level, name) = option(thread);
+        // Linux too refuses the options of IPv6 on a socket of IPv4.
+        if !tracer.network.sockets[socket].is_netlink && level != IPPROTO_IPV6 {
             tracer.doubt(format!(
                 "was refused socket option {name} of level {level}, which is not simulated; switch it off if the program needs it"
             ));
