@@ -62,6 +62,17 @@ pub enum Popularity {
 }
 
 impl Popularity {
+    /// How many requests it takes to fill a cache with so many entries. A key that is no more [rare](Self::rarity) stays in it.
+    pub fn horizon(self, entries: u64, keys: u32) -> u64 {
+        if self == Self::Equal {
+            return entries;
+        }
+        // The first n keys are always there and the k-th with the chance n/k, which adds up to n (1 + ln(keys / n)).
+        let (entries, all) = (entries.min(keys.into()) as f64, f64::from(keys));
+        let always = (0..30).fold(entries, |always, _| entries / (1.0 + libm::log(all / always)));
+        self.rarity((always as u32).saturating_sub(1), keys)
+    }
+
     /// Among how many requests one asks for this key.
     pub fn rarity(self, key: u32, keys: u32) -> u64 {
         match self {

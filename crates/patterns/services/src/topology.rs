@@ -23,6 +23,7 @@ use super::healing::{guard, runbook};
 use super::mesh;
 use super::mesh::control::ControlPlane;
 use super::message::{List, Msg};
+use faultlab_architecture::Route;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::Cluster;
@@ -168,6 +169,15 @@ impl<'c> Topology<'c> {
         }
         let roots = (0..self.names.len() as u32).filter(|service| self.is_asked(*service));
         roots.map(|service| (Place { service, endpoint: 0 }, 1)).collect()
+    }
+
+    /// Among how many instances the keys of a service are divided. That is one, unless all its callers balance by key.
+    fn shards(&self, service: u32) -> u64 {
+        let calls =
+            self.config.routes().flat_map(Route::calls).filter(|call| call.reaches(self.names[service as usize]));
+        let mut all = calls.map(|call| call.settings()).chain(self.is_asked(service).then_some(self.load.call));
+        let is_by_key = all.all(|call| call.or(&self.config.calls).balancer.is_some_and(|it| it.is_by_key()));
+        if is_by_key { self.table(service).instances.max(1).into() } else { 1 }
     }
 
     fn is_asked(&self, service: u32) -> bool {

@@ -27,6 +27,10 @@ struct Past {
     entries: u64,
     keys: u32,
     popularity: Popularity,
+    /// Among how many instances a balancer divides the keys.
+    shards: u64,
+    /// The [`Popularity::horizon`] of these together.
+    horizon: u64,
     /// The requests so far by endpoint, which tell its rate.
     requests: BTreeMap<u32, u64>,
 }
@@ -39,9 +43,11 @@ impl Answers {
     }
 
     /// The same after a long time under this load.
-    pub(crate) fn aged(table: &Table, load: &Load) -> Self {
+    pub(crate) fn aged(table: &Table, load: &Load, shards: u64) -> Self {
         let Load { keys, popularity, .. } = *load;
-        let past = Past { ttl: table.ttl, entries: table.entries.into(), keys, popularity, requests: BTreeMap::new() };
+        let entries = u64::from(table.entries);
+        let horizon = popularity.horizon(entries * shards, keys).max(1);
+        let past = Past { ttl: table.ttl, entries, keys, popularity, shards, horizon, requests: BTreeMap::new() };
         Self { past: Some(past), ..Self::new(table) }
     }
 
@@ -58,12 +64,13 @@ impl Answers {
         let requests = past.requests.entry(key.0).and_modify(|count| *count += 1).or_insert(1);
         let rarity = past.popularity.rarity(key.1, past.keys);
         // Answers for the keys that are not asked for yet share the room that is left.
-        let room = past.entries.saturating_sub(self.cache.len() as u64);
-        if self.cache.knows(&key) || ctx.choose(rarity) >= room {
+        let rivals = rarity.saturating_mul(past.entries) / past.horizon;
+        let [room, rivals] = [past.entries, rivals].map(|all| all.saturating_sub(self.cache.len() as u64));
+        if self.cache.knows(&key) || ctx.choose(rivals.max(1)) >= room {
             return;
         }
         let elapsed = Span::from_nanos(ctx.steady().as_nanos());
-        let cycle = past.ttl + (elapsed / *requests).times(rarity);
+        let cycle = past.ttl + (elapsed / *requests).times(rarity.div_ceil(past.shards));
         let age = elapsed + Span::from_nanos(ctx.choose(cycle.as_nanos().max(1)));
         self.cache.fetched(ctx.steady(), key, Some(()), ctx);
         self.cache.age(&key, age);

@@ -53,7 +53,7 @@ impl Topology<'_> {
             queue = queue.dropping_late(way_back(table));
         }
         let answers = table.cache.as_ref().map(|cache| match table.aged_cache {
-            Some(true) => Answers::aged(&cache.0, self.load),
+            Some(true) => Answers::aged(&cache.0, self.load, self.shards(service)),
             _ => Answers::new(&cache.0),
         });
         let admission = Admission::for_service(table, self.config.bug);

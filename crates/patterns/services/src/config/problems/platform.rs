@@ -42,7 +42,7 @@ impl Found<'_> {
             let pin = ["config", "services", name, "machine"];
             if !table.machines.is_empty() {
                 self.at(&pin, "`machine` places all instances, and `machines` does too", "leave one of them out");
-            } else if !(1..=self.config.machines.unwrap_or(u32::MAX)).contains(&machine) {
+            } else if !(1..=self.config.machines.unwrap_or(super::MOST_NODES as u32)).contains(&machine) {
                 let help = "choose one from 1 to the number of `machines` in [config]";
                 self.at(&pin, format!("there is no machine {machine}"), help);
             }
