@@ -99,6 +99,13 @@ pub(super) struct Rejections {
     pub(super) share: f64,
 }
 
+impl Rejections {
+    /// Only some shares tell a rate. A rare rejection is as likely the quota of one client, and if nothing passes, any load is too high.
+    pub(super) fn of_limit(requests: f64, share: f64) -> Option<Self> {
+        (0.01..1.0).contains(&share).then_some(Self { requests, share })
+    }
+}
+
 /// Who makes a replica of a database its primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Failover {

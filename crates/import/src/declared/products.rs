@@ -133,11 +133,13 @@ pub(super) fn facts(Subject { name, image, command, is_built, listens }: Subject
     let known = known.filter(|it| !it.role.is_store() || !relay.matches(name) && !relay.matches(image));
     let mut facts = Vec::from_iter(known.map(|it| Fact::is(it.role, Rank::Configured, "it is a known product")));
     for rule in TABLE.rule.iter().filter(|rule| !rule.portless || !listens) {
-        let runs_it = rule.either.matches(image)
+        // `puppeteer-pdf` only has a word of a tool, as a name may.
+        let only_has_word = rule.either.with.is_empty() && !rule.either.has.is_empty() && !is(image, &rule.either.has);
+        let runs_it = rule.either.matches(image) && !only_has_word
             || rule.publisher.matches(publisher)
             || rule.repository.matches(&path)
             || rule.command.matches(command);
-        let is_named = rule.name.matches(name) || rule.either.matches(name);
+        let is_named = rule.name.matches(name) || rule.either.matches(name) || rule.either.matches(image);
         if runs_it || is_named && rule.certain {
             facts.push(Fact::is(rule.role, Rank::Configured, "no request waits for them"));
         } else if is_named {

@@ -47,7 +47,7 @@ impl Edge {
         if own <= FREQUENT * self.rejected {
             return None;
         }
-        let rejections = Rejections { requests: self.calls / asked, share: own / self.calls };
+        let rejections = Rejections::of_limit(self.calls / asked, own / self.calls)?;
         self.calls -= own;
         self.failed -= own;
         Some(rejections)

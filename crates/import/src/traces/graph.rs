@@ -152,7 +152,7 @@ fn rejections(service: Name, tallies: &OrderedMap<Kind, Tally>, peer: Option<&Pe
         rejected += tally.rejected;
     }
     let share = rejected as f64 / all as f64;
-    (rejected > 0 && all >= work::ENOUGH_TO_FAIL).then(|| Rejections { requests: all as f64 / asked as f64, share })
+    Rejections::of_limit(all as f64 / asked as f64, share).filter(|_| all >= work::ENOUGH_TO_FAIL)
 }
 
 /// How long a message travels: half of what callers waited longer than the called service worked, for the service where that is least.

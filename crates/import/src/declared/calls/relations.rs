@@ -63,11 +63,13 @@ impl System<'_> {
     /// A registry of gifts has a store, and one of services does not.
     fn may_register(&self, from: usize, to: usize) -> bool {
         let is_meant = |text| patterns().registry.matches(text);
-        let mut addresses = self.used_addresses(from).filter(|address| address.target == Some(to));
+        let mut addresses = self.used_addresses(from).filter(|address| address.target == Some(to)).peekable();
         let mut needed = self.stated[to].iter().chain(&self.awaited[to]);
         self.roles[to].is_program()
             && !needed.any(|other| self.is_store(*other) && self.roles[*other] != Role::Broker)
             && (is_meant(self.components[to].program())
-                || addresses.any(|address| address.key.rsplit_once('_').is_some_and(|(subject, _)| is_meant(subject))))
+                || addresses.peek().is_some()
+                    && addresses
+                        .all(|address| address.key.rsplit_once('_').is_some_and(|(subject, _)| is_meant(subject))))
     }
 }

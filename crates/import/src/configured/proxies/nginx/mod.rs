@@ -35,6 +35,7 @@ pub(super) fn dumped(text: &str) -> Vec<(&str, usize, String)> {
     // The verdict on the configuration is on standard error, which may be mixed in.
     for (line, number) in text.lines().map(|line| if line.starts_with("nginx: ") { "" } else { line }).zip(1..) {
         let path = line.strip_prefix("# configuration file ").and_then(|rest| rest.strip_suffix(':'));
+        let path = path.filter(|path| path.starts_with('/') || !path.contains(' '));
         match (path, files.last_mut()) {
             (Some(path), _) => files.push((path, number + 1, String::new())),
             (None, Some((.., text))) => text.extend([line, "\n"]),
