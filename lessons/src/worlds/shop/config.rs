@@ -5,7 +5,6 @@ use crate::part::{AnyPart, unknown_version};
 use crate::prelude::*;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// `[config]`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Deserialize, Serialize, JsonSchema)]
@@ -18,8 +17,6 @@ pub struct Config {
     pub policies: Vec<String>,
     /// Further lessons, whose references run.
     pub given: Vec<String>,
-    /// Numbers that only a policy reads.
-    pub numbers: BTreeMap<String, u64>,
     /// How many visits come a second.
     pub rate: u64,
     /// How many different customers there are.
@@ -86,7 +83,6 @@ impl Default for Config {
             version: REFERENCE.to_owned(),
             policies: Vec::new(),
             given: Vec::new(),
-            numbers: BTreeMap::new(),
             rate: 30,
             customers: 100,
             patience: Span::from_secs(1),

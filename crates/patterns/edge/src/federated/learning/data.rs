@@ -271,6 +271,7 @@ fn refuse_two_readings(csv: &Csv, column: usize, features: &[Vec<Option<f64>>]) 
         }
         [_] if csv.has_commas_between() => (&is_list, "a number or a list", "write numbers with a decimal point"),
         [_] => return Ok(()),
+        _ if cells().any(|(_, cell)| !cell.contains(char::is_numeric)) => return Ok(()),
         _ => (&ends_in_cents, "a word or an amount", "write amounts as plain numbers, and words without decimals"),
     };
     let Some((line, cell)) = cells().find(|(_, cell)| is_doubtful(cell)) else { return Ok(()) };
