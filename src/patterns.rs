@@ -17,7 +17,7 @@ pub mod raft {
 /// Real programs as nodes. They start processes, so they are not among [`ALL`].
 #[cfg(feature = "process")]
 pub mod programs {
-    pub use faultlab_programs::{Gate, Process, init, require_consent};
+    pub use faultlab_programs::{Process, init, require_consent};
 }
 
 /// Every pattern by its group, in the order in which a newcomer should meet them.

@@ -1,6 +1,6 @@
 //! The browser's types follow from the results in Rust. `TYPES=overwrite` writes them anew.
 
-use faultlab_ops::api::{Mistake, answers, challenge, results};
+use faultlab_ops::api::{Mistake, answers, architecture, challenge, results};
 use schemars::generate::SchemaSettings;
 use serde_json::Value;
 
@@ -12,7 +12,7 @@ fn generated() -> String {
     generator.subschema_for::<(answers::Loaded, answers::Failure, answers::Shrunk, answers::Ranked)>();
     generator.subschema_for::<(answers::Imported, answers::Judged, results::capacity::Capacity)>();
     generator.subschema_for::<(answers::SweepProgress, answers::ShrinkProgress, answers::StepProgress)>();
-    generator.subschema_for::<(challenge::Brief, challenge::Grade, Mistake)>();
+    generator.subschema_for::<(challenge::Brief, challenge::Grade, Mistake, architecture::Outline)>();
     let typedef = |(name, schema): (&String, &Value)| format!(" * @typedef {{{}}} {name}\n", type_of(schema));
     format!("/**\n{} */\n\nexport {{}};\n", generator.definitions().iter().map(typedef).collect::<String>())
 }

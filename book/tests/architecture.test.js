@@ -8,9 +8,11 @@ import { parse } from 'smol-toml';
 import { launch } from '../generator/browser.js';
 import { faultlab, inScratchFolder, read } from '../generator/faultlab.js';
 import { serve } from '../generator/server.js';
-import { addService, connect, deletePart, disconnect, put, rename } from '../web/architecture/edits.js';
+import { MODULES } from '../generator/site.js';
 import { effects } from '../web/architecture/losses.js';
-import { System } from '../web/architecture/system.js';
+import { System, useModule } from '../web/architecture/system.js';
+
+await useModule(await WebAssembly.compile(fs.readFileSync(join(MODULES, 'architecture.wasm'))));
 
 /** Draws from a seed, with the generator of Park and Miller. */
 function dice(seed) {
@@ -76,31 +78,31 @@ function randomEdit({ below, pick }, system, file, fresh) {
     if (to) table[to] = table[name];
     delete table[name];
   });
-  const setting = (table, path, [key, value]) => put(system, [...path, key], (table[key] = below(4) === 0 ? undefined : value));
+  const setting = (table, path, [key, value]) => system.set([...path, key], (table[key] = below(4) === 0 ? undefined : value));
   return pick([
     () => setting(service, ['config', 'services', name], pick([['instances', 7], ['workers', 8], ['queue', 0], ['time', '"3ms" \\']])),
     () => call && setting(services[name].calls[call.to], call.path, pick([['timeout', '1s'], ['retries', 3], ['optional', true], ['breaker', 5]])),
-    () => put(system, ['workload', 'pace', 'rate'], (((file.workload ??= {}).pace ??= {}).rate = '9/s')),
-    () => put(system, ['config', 'calls', 'retries'], ((file.config.calls ??= {}).retries = 4)),
+    () => system.set(['workload', 'pace', 'rate'], (((file.workload ??= {}).pace ??= {}).rate = '9/s')),
+    () => system.set(['config', 'calls', 'retries'], ((file.config.calls ??= {}).retries = 4)),
     () => {
       services[fresh] = { time: '5ms' };
-      return addService(system, fresh);
+      return system.addService(fresh);
     },
     () => {
       if (!Object.hasOwn(service.calls ??= {}, other)) service.calls[other] = {};
-      return connect(system, name, other);
+      return system.connect(name, other);
     },
-    () => call && delete service.calls[call.to] && disconnect(system, name, call.to),
+    () => call && delete service.calls[call.to] && system.disconnect(name, call.to),
     () => {
       moveKeys(fresh);
       if (isFaulty) file.fault[0].slow.who = `${fresh}-2`;
-      return rename(system, name, fresh);
+      return system.rename(name, fresh);
     },
     () => {
       if (Object.keys(services).length < 3) return undefined;
       moveKeys(undefined);
       if (isFaulty) delete file.fault;
-      return deletePart(system, name);
+      return system.delete(name);
     },
   ])() ?? system.text;
 }
@@ -131,9 +133,9 @@ const command = (name, text, ...options) => inScratchFolder((folder) => {
 });
 
 test('renaming and deleting leave faults and variants that the simulator accepts', () => {
-  const renamed = rename(new System(read('book/shop.toml')), 'inventory', 'stock');
+  const renamed = new System(read('book/shop.toml')).rename('inventory', 'stock');
   assert.doesNotMatch(renamed.replace(/^title.*|^"a second inventory"/gm, ''), /inventory/);
-  const deleted = deletePart(new System(renamed), 'stock');
+  const deleted = new System(renamed).delete('stock');
   assert.deepEqual(Object.keys(parse(deleted).variants), ['no retries', 'optional', 'optional, and no waiting']);
   assert.doesNotMatch(deleted, /stock|fault/);
   command('run', deleted, '--set', 'duration=1s');
@@ -141,25 +143,25 @@ test('renaming and deleting leave faults and variants that the simulator accepts
 
 test('deleting a service keeps the fault that also strikes another', () => {
   const faults = '[[fault]]\nat = "1s"\ncrash = ["b", "c"]\n[[fault]]\nat = "1s"\npause = ["b-1", "b-2"]\n[[fault]]\nat = "2s"\npartition = ["b", "c"]\n';
-  assert.deepEqual(parse(deletePart(new System(`config.services = { b = { instances = 2 }, c = {} }\n${faults}`), 'b')).fault.map(({ crash }) => crash), [['c']]);
+  assert.deepEqual(parse(new System(`config.services = { b = { instances = 2 }, c = {} }\n${faults}`).delete('b')).fault.map(({ crash }) => crash), [['c']]);
 });
 
 test('what is unconfirmed stays so under a new name, and goes with its service or call', () => {
   const system = new System('[config]\nunconfirmed = ["b", "bb", "a -> b", "b -> bb"]\nservices = { a.calls = ["b"], b.calls = ["bb"], bb = {} }\n');
   const unconfirmed = (text) => parse(text).config.unconfirmed;
-  assert.deepEqual(unconfirmed(rename(system, 'b', 'c')), ['c', 'bb', 'a -> c', 'c -> bb']);
-  assert.deepEqual(unconfirmed(deletePart(system, 'b')), ['bb']);
-  assert.deepEqual(unconfirmed(disconnect(system, 'a', 'b')), ['b', 'bb', 'b -> bb']);
+  assert.deepEqual(unconfirmed(system.rename('b', 'c')), ['c', 'bb', 'a -> c', 'c -> bb']);
+  assert.deepEqual(unconfirmed(system.delete('b')), ['bb']);
+  assert.deepEqual(unconfirmed(system.disconnect('a', 'b')), ['b', 'bb', 'b -> bb']);
 });
 
 test('a new call of a service goes to its endpoints, and so reaches what they call', () => {
   const services = 'gw = {}\napi = { endpoints = { list = { calls = ["db"] }, order = {} } }\ndb = {}';
   const system = new System(`title = "T"\npattern = "services"\nduration = "1s"\n[config.services]\n${services}\n[workload]\nask = { gw = 1, "api/list" = 3, "api/order" = 1 }\n`);
-  const behind = disconnect(new System(connect(system, 'gw', 'api')), '*', 'api');
+  const behind = new System(system.connect('gw', 'api')).disconnect('*', 'api');
   assert.deepEqual(plain(parse(behind)).config.services.gw.calls, [{ one_of: { 'api/list': 3, 'api/order': 1 } }]);
   assert.ok(JSON.parse(command('run', behind, '--json')).services.find(({ name }) => name === 'db').requests > 0);
-  assert.deepEqual(plain(parse(connect(new System(disconnect(system, '*', 'api')), '*', 'api'))).workload.ask, { gw: 1, 'api/list': 1, 'api/order': 1 });
-  assert.deepEqual([...new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).reached(['*'])], ['*', 'gw', 'api']);
+  assert.deepEqual(plain(parse(new System(system.disconnect('*', 'api')).connect('*', 'api'))).workload.ask, { gw: 1, 'api/list': 1, 'api/order': 1 });
+  assert.deepEqual(new System(behind.replace(/calls = \[\{.*\}\]/, 'calls = ["api"]')).outline.boxes.filter((part) => part.serves_users).map(({ name }) => name), ['*', 'gw', 'api']);
 });
 
 test('the price of a cure compares one endpoint with itself, or counts requests if the outage is longer', () => {

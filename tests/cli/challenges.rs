@@ -32,8 +32,7 @@ fn names() -> Vec<String> {
 
 /// The scenario of a challenge with these changes.
 fn answer(challenge: &Challenge, set: &[String]) -> String {
-    let start = toml::from_str(&challenge.start()).unwrap();
-    toml::to_string(&changes::applied(start, set).unwrap()).unwrap()
+    toml::to_string(&changes::table_of(&challenge.start(), set).unwrap()).unwrap()
 }
 
 fn grade(challenge: &Challenge, set: &[String]) -> Grade {

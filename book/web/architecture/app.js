@@ -1,5 +1,4 @@
 // The page of an architecture. The text in the editor is the only state: the drawing, the forms and the cures change it, and all else follows it.
-import { stringify } from 'smol-toml';
 import { Editor } from '../playground/editor.js';
 import { acceptFiles } from '../playground/files.js';
 import { BadLink, readLink } from '../playground/link.js';
@@ -11,15 +10,15 @@ import { html, set } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { followTheme } from '../shell/theme.js';
 import { Refusal, Simulator, scenarioText } from '../simulator/client.js';
+import { compiled } from '../simulator/files.js';
 import { Analysis } from './analysis.js';
 import { capacity, replay, share } from './dialogs.js';
 import { firstFew, refill, showOnce } from './dom.js';
 import { Drawing } from './drawing.js';
-import { addService, connect, freeName, rename } from './edits.js';
 import { BLANK, EXAMPLE } from './examples.js';
 import { Form } from './forms.js';
 import { RankingView } from './ranking.js';
-import { System, USERS } from './system.js';
+import { System, USERS, useModule } from './system.js';
 import { verdictOf } from './verdict.js';
 
 /** @import { Selection } from './drawing.js' */
@@ -31,7 +30,7 @@ const MOST_UNASKED = 40;
 /** With more, the drawing also takes the room of the text. */
 const MOST_BESIDE_TEXT = 10;
 /** The tables whose changes the drawing shows. */
-const DRAWN = ['config', 'workload', 'change'];
+const DRAWN = ['config', 'workload'];
 const ZOOM = 1.25;
 /** Each worker repeats the runs without a fault, and has its own memory. */
 const MOST_WORKERS = 8;
@@ -117,7 +116,9 @@ export class Architecture {
   async start() {
     // If the module cannot be loaded, the ranking says so.
     this.simulator.prepare('services').catch(() => {});
+    const isReady = this.attempt(() => compiled('architecture').then(useModule));
     const linked = await this.#linkedText().catch((error) => (error instanceof BadLink ? this.notices.show('wrong', WORDS.link[error.reason]) : this.notices.refuse(error)));
+    await isReady;
     this.#isStarting = true;
     this.editor.begin(linked && this.#draft.open(linked, 'link') ? linked : this.#draft.first ?? '');
     this.#isStarting = false;
@@ -210,7 +211,7 @@ export class Architecture {
     if (!this.system?.parts.has(name) || this.system.parts.has(newName)) return;
     const renamed = (/** @type {string} */ one) => (one === name ? newName : one);
     const { from, to } = this.selection ?? {};
-    this.edit((system) => rename(system, name, newName), from === undefined ? undefined : { from: renamed(from), to: to && renamed(to) });
+    this.edit((system) => system.rename(name, newName), from === undefined ? undefined : { from: renamed(from), to: to && renamed(to) });
   }
 
   /** Removes something, and says what else has changed with it. @param {(system: System) => string} change */
@@ -219,7 +220,7 @@ export class Architecture {
     this.deselect();
     if (!before || !this.edit(change) || !this.system) return;
     const entries = (/** @type {System} */ { calls }) => calls.filter(({ from }) => from === USERS).map(({ to }) => to);
-    const dependants = (/** @type {System} */ system) => stringify(Object.fromEntries(Object.entries(system.written).filter(([key]) => !DRAWN.includes(key))));
+    const dependants = (/** @type {System} */ system) => JSON.stringify(Object.entries(Object(system.get())).filter(([key]) => !DRAWN.includes(key)));
     const exposed = entries(this.system).filter((name) => !entries(before).includes(name));
     const news = [
       ...(exposed.length > 0 ? [t`Nothing calls ${exposed.join(', ')} now, so the users’ requests go there too.`] : []),
@@ -231,7 +232,7 @@ export class Architecture {
   /** @param {string} from @param {string} [to] Without it, a new service is called. */
   connect(from, to) {
     const consumer = this.system?.get('config', 'queues', from, 'consumer');
-    if (to) this.edit((system) => connect(system, from, to), { from, to });
+    if (to) this.edit((system) => system.connect(from, to), { from, to });
     else this.#add(from);
     const now = this.system?.get('config', 'queues', from, 'consumer');
     const news = now === consumer ? [] : [
@@ -244,8 +245,10 @@ export class Architecture {
   /** @param {string} [caller] */
   #add(caller) {
     if (!this.system) return;
-    const name = freeName(this.system);
-    this.edit((system) => (caller ? connect(new System(addService(system, name)), caller, name) : addService(system, name)), { from: name });
+    let number = this.system.parts.size;
+    while (this.system.parts.has(`service${number}`)) number++;
+    const name = `service${number}`;
+    this.edit((system) => (caller ? new System(system.addService(name)).connect(caller, name) : system.addService(name)), { from: name });
     setTimeout(() => {
       this.drawing.reveal(name);
       part('form').querySelector('input')?.select();

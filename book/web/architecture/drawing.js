@@ -8,8 +8,8 @@ import { USERS } from './system.js';
 
 /**
  * @import { Edge, Point } from './layout.js'
- * @import { Part, System } from './system.js'
- * @import { Loss } from '../simulator/types.js'
+ * @import { System } from './system.js'
+ * @import { DrawnBox, Loss } from '../simulator/types.js'
  * @typedef {{ from: string, to?: string }} Selection A part, or its calls of another.
  */
 
@@ -56,12 +56,11 @@ export class Drawing {
     this.#shape = shape;
     const ranking = analysis.ranked?.summary;
     const rows = counted(analysis.rows, ranking);
-    const [ofUsers, ofJobs] = [system.reached([USERS]), system.reached(system.jobs)];
     for (const part of system.parts.values()) {
       const own = rows.filter((row) => partOf(row, system.parts) === part.name);
       // The ranking counts only the users' requests. That a service gets none of those does not make it safe.
-      const isIdle = !ofUsers.has(part.name) && !greatest(own)?.share_ppm;
-      const excuse = isIdle ? (ofJobs.has(part.name) ? t`not measured` : t`gets no requests`) : '';
+      const isIdle = !part.serves_users && !greatest(own)?.share_ppm;
+      const excuse = isIdle ? (part.serves_jobs ? t`not measured` : t`gets no requests`) : '';
       const [one, all] = ['instance', 'service'].map((kind) => greatest(own.filter((row) => !isIdle && row.kind === kind)));
       const isSinglePoint = own.some(({ target, kind }) => kind === 'instance' && ranking?.single_points_of_failure.includes(target));
       this.#paint(system, part, { one, all, isSinglePoint, simulated: own[0]?.instances, excuse }, selection?.from === part.name && !selection.to);
@@ -158,7 +157,7 @@ export class Drawing {
   }
 
   /**
-   * @param {System} system @param {Part} part
+   * @param {System} system @param {DrawnBox} part
    * @param {{ one?: Loss, all?: Loss, isSinglePoint: boolean, simulated?: number | null, excuse: string }} costs
    *   `excuse` says why there are none. An autoscaler may have `simulated` other instances than the text has.
    * @param {boolean} isSelected

@@ -2,13 +2,11 @@
 import { button, html } from '../shell/explorer.js';
 import { t } from '../shell/language.js';
 import { nameOf } from './drawing.js';
-import { deletePart, disconnect, put, withEntries } from './edits.js';
 import { USERS, keysOf } from './system.js';
 
 /**
  * @import { Architecture } from './app.js'
- * @import { System } from './system.js'
- * @import { Path } from './toml.js'
+ * @import { Path, System } from './system.js'
  */
 
 /** @param {string} legend @param {...Node} fields */
@@ -35,32 +33,32 @@ export class Form {
   #ofPart(name) {
     const { system } = this;
     if (name === USERS) return this.#ofUsers();
-    const { kind, path = [] } = system.parts.get(name) ?? {};
-    const ofEndpoints = system.routesOf(name).slice(1).map((route) => group(route.target, ...this.#times(route.path, '')));
+    const { kind, path = [], routes = [] } = system.parts.get(name) ?? {};
+    const ofEndpoints = routes.slice(1).map((route) => group(route.target, ...this.#times(route.path, '')));
     const hasAutoscaler = Boolean(system.get(...path, 'scale'));
-    const fields = kind === 'queue' ? [group(t`Queue`, this.#count(t`Capacity`, [...path, 'capacity'], 1_000_000))] : [
-      group(t`Service`, this.#count(hasAutoscaler ? t`Minimum instances` : t`Instances`, [...path, 'instances'], 1), this.#count(t`Workers each`, [...path, 'workers'], this.#unlessProfile(path, 10)),
-        ...this.#times(path, '1ms'), this.#count(t`Queue length`, [...path, 'queue'], this.#unlessProfile(path, 100), 0)),
+    const fields = kind === 'queue' ? [group(t`Queue`, this.#count(t`Capacity`, [...path, 'capacity'], system.usual('queue', 'capacity')))] : [
+      group(t`Service`, this.#count(hasAutoscaler ? t`Minimum instances` : t`Instances`, [...path, 'instances'], system.usual('service', 'instances')), this.#count(t`Workers each`, [...path, 'workers'], this.#unlessProfile(path, 'workers')),
+        ...this.#times(path, system.usual('service', 'time')), this.#count(t`Queue length`, [...path, 'queue'], this.#unlessProfile(path, 'queue'), 0)),
       ...ofEndpoints,
     ];
     fields[0].children[0].after(this.#name(name));
     if (hasAutoscaler) fields[0].append(html('p', { class: 'wide' }, t`It has an autoscaler in the text, which decides how many instances run.`));
-    const asked = system.routesOf(name).filter(({ target }) => system.calls.some((call) => call.target === target));
+    const asked = routes.filter(({ target }) => system.calls.some((call) => call.target === target));
     if (asked.length > 0 && asked.every((route) => route.target !== name && system.get(...route.path, 'time') !== undefined)) {
       fields[0].append(html('p', { class: 'wide' }, t`All its requests go to endpoints that have a time of their own. Change the time there.`));
     }
     // Without any service in the text, the simulator would rank one of its own.
     const isLast = kind === 'service' && keysOf(system.get('config', 'services')).length === 1;
-    return [...fields, this.#callees(name), ...(isLast ? [] : [this.#remover(t`Delete ${name}`, (now) => deletePart(now, name))])];
+    return [...fields, this.#callees(name), ...(isLast ? [] : [this.#remover(t`Delete ${name}`, (now) => now.delete(name))])];
   }
 
   #ofUsers() {
     const { system } = this;
-    const pace = system.get('workload', 'pace', 'think') ? this.#text(t`Pause of a client`, ['workload', 'pace', 'think'], '') : this.#text(t`Rate`, ['workload', 'pace', 'rate'], '100/s', '/s');
+    const pace = system.get('workload', 'pace', 'think') ? this.#text(t`Pause of a client`, ['workload', 'pace', 'think'], '') : this.#text(t`Rate`, ['workload', 'pace', 'rate'], system.usual('workload', 'pace', 'rate'), '/s');
     const others = keysOf(system.get('expect')).filter((key) => !['success_rate', 'latency_p99'].includes(key)).map((key) => `${key} ${system.get('expect', key)}`);
     const more = others.length > 0 ? [html('p', { class: 'wide' }, t`The text also asks for: ${others.join(', ')}.`)] : [];
     return [
-      group(t`Load`, system.get('workload', 'curve') ? html('p', {}, t`The load follows the curve in the text.`) : pace, this.#count(t`Clients`, ['workload', 'clients'], 1)),
+      group(t`Load`, system.get('workload', 'curve') ? html('p', {}, t`The load follows the curve in the text.`) : pace, this.#count(t`Clients`, ['workload', 'clients'], system.usual('workload', 'clients'))),
       group(t`Objective`, this.#bound(t`Success rate`, 'success_rate', '>=', t`such as >= 99%`), this.#bound(t`Latency (p99)`, 'latency_p99', '<=', t`such as <= 300ms`), ...more),
       group(t`Defaults of all calls`, ...this.#patience(['config', 'calls'])),
       this.#callees(USERS),
@@ -72,10 +70,10 @@ export class Form {
     const { app, system } = this;
     const calls = system.calls.filter((call) => call.from === from && call.to === to);
     const back = button(t`Edit ${nameOf(from)}`, { class: 'button', name: 'back' }, () => app.select({ from }));
-    const remover = this.#remover(calls.length > 1 ? t`Remove all these calls` : t`Remove this call`, (now) => disconnect(now, from, to));
+    const remover = this.#remover(calls.length > 1 ? t`Remove all these calls` : t`Remove this call`, (now) => now.disconnect(from, to));
     if (system.parts.get(from)?.kind === 'queue') return [html('p', {}, t`${to} gets each message of ${from}.`), back];
     if (from === USERS) {
-      const weights = calls.map(({ target, path }) => this.#field(target, path, { type: 'number', min: 1, placeholder: 1 }, (now, input) => put(withEntries(now), path, input.valueAsNumber || 1)));
+      const weights = calls.map(({ target, path }) => this.#field(target, path, { type: 'number', min: 1, placeholder: 1 }, (now, input) => now.set(path, input.valueAsNumber || 1)));
       const hasOthers = system.calls.some((call) => call.from === USERS && call.to !== to);
       return [group(t`Weight among the users’ requests`, ...weights), group(t`All calls of the users`, ...this.#patience(['workload', 'call'])), back, ...(hasOthers ? [remover] : [])];
     }
@@ -122,17 +120,17 @@ export class Form {
     return button(label, { class: 'button danger', name: 'remove' }, () => this.app.remove(change));
   }
 
-  /** A product's profile has other defaults, which only the simulator knows. @param {Path} path @param {string | number} usual */
-  #unlessProfile(path, usual) {
-    return this.system.get(...path, 'profile') ? '' : usual;
+  /** A product's profile has other defaults, which only the simulator knows. @param {Path} path @param {string} key */
+  #unlessProfile(path, key) {
+    return this.system.get(...path, 'profile') ? '' : this.system.usual('service', key);
   }
 
   /** @param {Path} path Of a call, or of the defaults of calls. */
   #patience(path) {
     const { system } = this;
     const isSpecial = system.get('config', 'mesh') || [path, ['config', 'calls']].some((at) => system.get(...at, 'profile') || system.get(...at, 'total_timeout'));
-    const inherited = (/** @type {string} */ key, /** @type {string} */ usual) => String((path[1] === 'calls' ? undefined : system.get('config', 'calls', key)) ?? (isSpecial ? '' : usual));
-    return [this.#text(t`Timeout`, [...path, 'timeout'], inherited('timeout', '1s')), this.#count(t`Retries`, [...path, 'retries'], inherited('retries', '0'), 0)];
+    const inherited = (/** @type {string} */ key) => String((path[1] === 'calls' ? undefined : system.get('config', 'calls', key)) ?? (isSpecial ? '' : system.usual('call', key)));
+    return [this.#text(t`Timeout`, [...path, 'timeout'], inherited('timeout')), this.#count(t`Retries`, [...path, 'retries'], inherited('retries'), 0)];
   }
 
   /** With `cores`, the time is that of the CPU alone, and a measured latency does not belong there. @param {Path} route @param {string} usual */
@@ -154,7 +152,7 @@ export class Form {
 
   /** @param {string} label @param {Path} path @param {string} placeholder @param {string} unit It is added to a bare number. */
   #text(label, path, placeholder, unit = '') {
-    return this.#field(label, path, { placeholder, autocapitalize: 'off', spellcheck: 'false' }, (now, input) => put(now, path, withUnit(input.value.trim(), unit) || undefined));
+    return this.#field(label, path, { placeholder, autocapitalize: 'off', spellcheck: 'false' }, (now, input) => now.set(path, withUnit(input.value.trim(), unit) || undefined));
   }
 
   /** In the text a number alone means "exactly", which no objective does. @param {string} label @param {string} key @param {string} sign @param {string} placeholder */
@@ -164,13 +162,13 @@ export class Form {
       const bound = input.value.trim().replace(/^(?=\d)/, `${sign} `);
       // 0.99 may mean 99 %, so the simulator gets it as it is, and asks.
       const isPercent = key === 'success_rate' && Number(/[\d.]+$/.exec(bound)?.[0]) > 1;
-      return put(now, path, (isPercent ? `${bound}%` : bound) || undefined);
+      return now.set(path, (isPercent ? `${bound}%` : bound) || undefined);
     });
   }
 
   /** @param {string} label @param {Path} path @param {string | number} placeholder */
   #count(label, path, placeholder, min = 1) {
-    return this.#field(label, path, { type: 'number', min, max: 1e9, placeholder }, (now, input) => put(now, path, input.value ? input.valueAsNumber : undefined));
+    return this.#field(label, path, { type: 'number', min, max: 1e9, placeholder }, (now, input) => now.set(path, input.value ? input.valueAsNumber : undefined));
   }
 
   /** @param {string} label @param {Path} path @param {unknown} on */
@@ -178,7 +176,7 @@ export class Form {
     // A call cannot switch off what the defaults have switched on.
     const isInherited = Boolean(this.system.get('config', 'calls', path[path.length - 1]));
     const attributes = { type: 'checkbox', ...((isInherited || this.system.get(...path)) ? { checked: '' } : {}), ...(isInherited && { disabled: '' }) };
-    return this.#field(isInherited ? t`${label} (on for all calls, in the text)` : label, path, attributes, (now, input) => put(now, path, input.checked ? on : undefined));
+    return this.#field(isInherited ? t`${label} (on for all calls, in the text)` : label, path, attributes, (now, input) => now.set(path, input.checked ? on : undefined));
   }
 
   /** @param {string} label @param {Path} path @param {Record<string, string | number>} attributes @param {(system: System, input: HTMLInputElement) => string} change */

@@ -4,7 +4,6 @@ import { addChange } from '../playground/edits.js';
 import { button, html, set, withCode } from '../shell/explorer.js';
 import { said, t, translated } from '../shell/language.js';
 import { arrange, showOnce } from './dom.js';
-import { put } from './edits.js';
 import { FAULTS, effects, happening, levelOf, lossOf, outcome, scopeOf, sentence, whose } from './losses.js';
 
 /**
@@ -152,7 +151,7 @@ export class RankingView {
 
   /** The items of a list in `config`, each with a button that takes it out. @param {string} key @param {string} title @param {string} advice @param {Record<string, string>[]} items */
   #checklist(key, title, advice, items) {
-    const drop = (/** @type {number} */ index) => this.app.edit((system) => put(system, ['config', key], [system.get('config', key)].flat().toSpliced(index, 1)));
+    const drop = (/** @type {number} */ index) => this.app.edit((system) => system.set(['config', key], [system.get('config', key)].flat().toSpliced(index, 1)));
     const lines = items.map(({ what, action, label }, index) => html('li', { class: 'fault' }, html('p', {}, what), button(action, { class: 'button', 'aria-label': label }, () => drop(index))));
     return lines.length > 0 ? [html('h2', {}, title), html('p', { class: 'small' }, advice), html('ul', { class: `guesses ${key}` }, ...lines)] : [];
   }
@@ -165,7 +164,7 @@ function notes(ranking) {
   const all = [
     ...(isStopped ? [t`Runs with a ? reached their limit of events. Lower the rate, or use the command \`faultlab impact\`.`] : []), ...ranking.notes,
     ...(ranking.notes.some((note) => note.includes('--')) ? [t`These notes name flags of the command \`faultlab impact\`. On this page, the menu for the length of failures takes the place of \`--for\`.`] : []),
-    t`Each number comes from one simulated run. Only one thing fails at a time, and the faults in the text are left out.`,
+    t`Unless a note says otherwise, each number comes from one simulated run. Only one thing fails at a time, and the faults in the text are left out.`,
   ];
   return [html('h2', {}, t`What the numbers do not say`), html('ul', {}, ...all.map((note) => html('li', {}, ...told(note))))];
 }

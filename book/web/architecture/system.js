@@ -1,118 +1,89 @@
-// What a scenario's text describes: its settings after all `[[change]]` tables, and the graph of its calls.
-import { isTable, read, valueAt } from './toml.js';
+// A scenario's text with its outline, and the edits of that text. `crates/ops/src/api/architecture` does the work.
+import { start } from '../simulator/module.js';
 
 /**
- * @import { Path } from './toml.js'
- * @typedef {{ name: string, kind: 'users' | 'service' | 'queue', path: Path }} Part
- * @typedef {{ from: string, to: string, route: string, target: string, path: Path }} Call `route` and `target` may name endpoints of `from` and `to`.
+ * @import { Outline, Step } from '../simulator/types.js'
+ * @typedef {Step[]} Path Keys, and positions in lists.
  */
 
 /** The clients. No service can have this name. */
 export const USERS = '*';
 
-/** @param {string} target Such as `shop` or `shop/pay`. */
-export const serviceIn = (target) => target.split('/')[0];
+/** @type {(request: object) => Record<string, unknown>} */
+let ask;
 
-/** @param {unknown} value */
-export const keysOf = (value) => (isTable(value) ? Object.keys(value) : []);
-
-/** The calls of a list, also those in inner lists. @param {unknown} value @param {Path} path @returns {{ call: Record<string, unknown>, target: string, path: Path }[]} */
-function callsIn(value, path) {
-  if (Array.isArray(value)) return value.flatMap((item, position) => callsIn(item, [...path, position]));
-  if (!isTable(value)) return [];
-  return (typeof value.to === 'string' ? [value.to] : keysOf(value.one_of)).map((target) => ({ call: value, target, path }));
+/** The module runs in the page's own thread, so that the drawing follows each key at once. @param {WebAssembly.Module} module */
+export async function useModule(module) {
+  ask = await start(module);
 }
 
-/** The prototype of tables. It has no keys that a name could clash with, and a table in place of a number can still be printed. */
-const TABLE = Object.create(null, { [Symbol.toPrimitive]: { value: () => '{…}' } });
+/** @param {unknown} value */
+export const keysOf = (value) => (typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.keys(value) : []);
 
+/** @param {unknown} value @param {Path} path @returns {unknown} */
+function valueAt(value, path) {
+  return path.reduce((inner, key) => (typeof inner === 'object' && inner !== null && Object.hasOwn(inner, key) ? Object(inner)[key] : undefined), value);
+}
+
+/** Each edit returns the new text, or throws. */
 export class System {
-  /** Where each table and list is written: first where it is defined, then where it is changed. @type {Map<unknown, Path[]>} */
-  #places = new Map();
-
   /** Throws if the text is no TOML. @param {string} text */
   constructor(text) {
     this.text = text;
-    this.written = read(text);
-    this.settings = /** @type {Record<string, unknown>} */ (this.#copy(this.written, []));
-    for (const change of [this.settings.change].flat().filter(isTable)) this.#layOver(this.settings, change);
-    /** @param {'service' | 'queue'} kind @returns {Part[]} */
-    const all = (kind) => keysOf(this.get('config', `${kind}s`)).map((name) => ({ name, kind, path: ['config', `${kind}s`, name] }));
-    /** @type {Map<string, Part>} */
-    this.parts = new Map([{ name: USERS, kind: /** @type {const} */ ('users'), path: ['workload'] }, ...all('service'), ...all('queue')].map((part) => [part.name, part]));
-    const inner = [...this.parts.values()].flatMap((part) => this.#callsOf(part));
-    const named = keysOf(this.get('workload', 'ask'));
-    const called = new Set(inner.map(({ to }) => to));
-    const roots = [...this.parts.values()].filter(({ name, kind, path }) => kind !== 'users' && !called.has(name) && !this.get(...path, 'load'));
-    const asked = named.length > 0 ? named : roots.map(({ name }) => name);
-    /** @type {Call[]} */
-    this.calls = [...asked.map((target) => ({ from: USERS, route: USERS, to: serviceIn(target), target, path: ['workload', 'ask', target] })), ...inner];
+    this.outline = /** @type {Outline} */ (this.#ask({ do: 'outline' }));
+    this.parts = new Map(this.outline.boxes.map((part) => [part.name, part]));
+    this.calls = this.outline.arrows;
   }
 
-  /** A setting as the simulator sees it. A call is always a table. @param {Path} path */
+  /** A setting as the simulator sees it. @param {Path} path */
   get(...path) {
-    return valueAt(this.settings, path);
+    return valueAt(this.outline.settings, path);
   }
 
-  /** @param {Path} path Of a table or a list. */
-  placesOf(path) {
-    return this.#places.get(this.get(...path)) ?? [];
+  /** What a `service`, a `queue`, the `workload` or a `call` has if the text does not say it. @param {Path} path */
+  usual(...path) {
+    return String(valueAt(this.outline.defaults, path));
   }
 
-  /** The services with a load of their own, such as batch jobs. */
-  get jobs() {
-    return [...this.parts.values()].filter(({ path }) => this.get(...path, 'load')).map(({ name }) => name);
+  /** @param {Path} path @param {unknown} value `undefined` removes the setting. */
+  set(path, value) {
+    return this.#edit({ do: 'set', path, value });
   }
 
-  /** These parts, and all that their requests come to. An endpoint makes only its own calls. @param {string[]} senders */
-  reached(senders) {
-    const targets = new Set(senders);
-    for (const target of targets) this.calls.filter(({ route }) => route === target).forEach((call) => targets.add(call.target));
-    return new Set([...targets].map(serviceIn));
+  /** @param {string} name */
+  addService(name) {
+    return this.set(['config', 'services', name], { time: '5ms' });
   }
 
-  /** A service and its endpoints: each has calls of its own. @param {string} name */
-  routesOf(name) {
-    const path = ['config', 'services', name];
-    return [{ target: name, path }, ...keysOf(this.get(...path, 'endpoints')).map((endpoint) => ({ target: `${name}/${endpoint}`, path: [...path, 'endpoints', endpoint] }))];
+  /** @param {string} from @param {string} to */
+  connect(from, to) {
+    return this.#edit({ do: 'connect', from, to });
   }
 
-  /** @param {Part} part @returns {Call[]} */
-  #callsOf({ name, kind, path }) {
-    const consumer = this.get(...path, 'consumer');
-    if (kind === 'queue' && typeof consumer === 'string') return [{ from: name, route: name, to: serviceIn(consumer), target: consumer, path }];
-    return (kind === 'service' ? this.routesOf(name) : []).flatMap((route) => callsIn(this.get(...route.path, 'calls'), [...route.path, 'calls'])
-      .map((call) => ({ from: name, route: route.target, to: serviceIn(call.target), target: call.target, path: call.path })));
+  /** @param {string} from @param {string} to */
+  disconnect(from, to) {
+    return this.#edit({ do: 'disconnect', from, to });
   }
 
-  /** @param {unknown} value @param {Path} path @returns {unknown} */
-  #copy(value, path) {
-    const isCall = typeof path.at(-1) === 'number' && path.findLast((key) => typeof key === 'string') === 'calls';
-    let copy;
-    if (Array.isArray(value)) copy = value.map((item, position) => this.#copy(item, [...path, position]));
-    else if (isTable(value)) copy = Object.setPrototypeOf(Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, this.#copy(inner, [...path, key])])), TABLE);
-    else if (isCall) copy = Object.assign(Object.create(TABLE), { to: value });
-    else return value;
-    this.#places.set(copy, [path]);
-    return copy;
+  /** @param {string} name @param {string} to */
+  rename(name, to) {
+    return this.#edit({ do: 'rename', name, to });
   }
 
-  /** The same as `lay_over` in `crates/scenario/src/reading/variants.rs`. @param {Record<string, unknown>} table @param {Record<string, unknown>} changes */
-  #layOver(table, changes) {
-    this.#places.get(table)?.push(...this.#places.get(changes) ?? []);
-    for (const [key, value] of Object.entries(changes)) {
-      const old = table[key];
-      const calls = Array.isArray(old) && isTable(value) ? callsIn(old, []) : [];
-      const namesCall = (/** @type {string} */ name) => isTable(valueAt(value, [name])) && calls.some(({ target }) => target === name);
-      if (isTable(old) && isTable(value)) {
-        this.#layOver(old, value);
-      } else if (keysOf(value).length > 0 && keysOf(value).every(namesCall)) {
-        for (const name of keysOf(value)) calls.filter(({ target }) => target === name).forEach(({ call }) => this.#layOver(call, Object(value)[name]));
-      } else if (value === '') {
-        delete table[key];
-      } else {
-        table[key] = value;
-      }
-    }
+  /** Also deletes the calls and faults that name it. @param {string} name */
+  delete(name) {
+    return this.#edit({ do: 'delete', name });
+  }
+
+  /** @param {object} request */
+  #edit(request) {
+    return String(this.#ask(request).text);
+  }
+
+  /** @param {object} request */
+  #ask(request) {
+    const answer = ask({ ...request, text: this.text });
+    if (answer.error) throw new Error(Object(answer.error).message);
+    return answer;
   }
 }

@@ -11,22 +11,15 @@ use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
 use faultlab_programs::Scenario;
 use std::io::{self, IsTerminal};
 use std::path::Path;
-use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError};
 
 #[derive(Default)]
-struct Consent {
+pub(crate) struct Consent {
     /// Whether the command line has `--yes`.
     is_general: bool,
     /// The files that the user named.
     named: Vec<String>,
     /// The answer for each command. It also holds for the scenarios that are derived from a file, as in shrinking.
     answers: OrderedMap<String, bool>,
-}
-
-/// The gate is a plain function that any thread of any run calls, so it can reach only a static.
-fn consent() -> MutexGuard<'static, Consent> {
-    static CONSENT: LazyLock<Mutex<Consent>> = LazyLock::new(Mutex::default);
-    CONSENT.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The option `--yes`, for the subcommands that can start programs.
@@ -43,12 +36,13 @@ pub(super) fn ask() -> Arg {
 
 /// Sets the gate, with what the command line allows.
 pub(super) fn require(cx: &Context, command: &Command, matches: &ArgMatches) {
-    faultlab_programs::require_consent(|origin, command| consent().decide(&[(origin, command.to_owned())]));
+    let gate = cx.consent.clone();
+    faultlab_programs::require_consent(move |origin, command| gate.lock().decide(&[(origin, command.to_owned())]));
     let Some((name, given)) = matches.subcommand() else { return };
     let is_set = |flag| matches!(given.try_get_one(flag), Ok(Some(true)));
     let positionals = command.find_subcommand(name).into_iter().flat_map(Command::get_positionals);
     let words = positionals.filter_map(|argument| given.get_raw(argument.get_id().as_str())).flatten();
-    let mut consent = consent();
+    let mut consent = cx.consent.lock();
     consent.is_general = is_set("yes");
     if !is_set("ask") {
         let files = words.filter_map(|word| carried::named_file(cx, files::file_of(Path::new(word))));
@@ -57,14 +51,14 @@ pub(super) fn require(cx: &Context, command: &Command, matches: &ArgMatches) {
 }
 
 /// Allows the program of a scenario that the user typed as options.
-pub(super) fn give(scenario: &Scenario) {
-    consent().answers.insert(scenario.command(), true);
+pub(super) fn give(cx: &Context, scenario: &Scenario) {
+    cx.consent.lock().answers.insert(scenario.command(), true);
 }
 
 /// Gets consent for these scenarios before the work begins, with one question for all.
-pub(super) fn obtain<'a>(scenarios: impl IntoIterator<Item = &'a Scenario>) -> super::Result<()> {
+pub(super) fn obtain<'a>(cx: &Context, scenarios: impl IntoIterator<Item = &'a Scenario>) -> super::Result<()> {
     let programs: Vec<_> = scenarios.into_iter().map(|scenario| (scenario.origin(), scenario.command())).collect();
-    match consent().decide(&programs) {
+    match cx.consent.lock().decide(&programs) {
         true => Ok(()),
         false => Err(Failure::input("no program was started", "add --yes if you trust these commands")),
     }

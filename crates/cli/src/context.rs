@@ -1,14 +1,17 @@
 //! What every subcommand may need: the patterns and files of the program, and the options that hold
 //! for the whole command.
 
+use crate::consent::Consent;
 use crate::files::carried;
+use crate::interrupt::Interrupt;
+use crate::junit;
 use faultlab_ops::book::search::Index;
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{AnyPattern, Catalogue, Group};
 use std::ffi::OsString;
-use std::path::Path;
-use std::sync::{Arc, OnceLock};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// The names of files, and what they say.
 pub type Texts = Vec<(String, &'static str)>;
@@ -58,7 +61,28 @@ pub(crate) struct Context {
     pub(crate) changes: Vec<String>,
     /// Whether `--force` allows results to replace files that the user wrote or edited.
     pub(crate) force: bool,
+    pub(crate) consent: Shared<Consent>,
+    pub(crate) interrupt: Arc<Interrupt>,
+    /// Temporary files and the folders that were made for them, the oldest first. A signal removes them.
+    pub(crate) pending: Shared<Vec<PathBuf>>,
+    pub(crate) junit: Shared<Option<junit::Report>>,
     unpacked: Arc<Unpacked>,
+}
+
+/// State that several threads of a command change. It stays usable after a panic, since files must still be cleaned up.
+#[derive(Default)]
+pub(crate) struct Shared<T>(Arc<Mutex<T>>);
+
+impl<T> Shared<T> {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, T> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<T> Clone for Shared<T> {
+    fn clone(&self) -> Self {
+        Self(self.0.clone())
+    }
 }
 
 #[derive(Default)]
@@ -84,6 +108,10 @@ impl Context {
             program: called.unwrap_or_else(|| "faultlab".into()),
             changes: Vec::new(),
             force,
+            consent: Shared::default(),
+            interrupt: Arc::default(),
+            pending: Shared::default(),
+            junit: Shared::default(),
             unpacked: Arc::default(),
         }
     }

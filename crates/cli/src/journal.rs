@@ -42,6 +42,7 @@ impl Journal {
         if set_aside(cx, &path, header)? {
             file = open(&path)?;
         }
+        crate::files::forget(folder, NAME);
         let name = path.display().to_string();
         let found = if fresh { None } else { journal::resume(&name, read(&path)?, header, scenario, hear)? };
         let (sound, left) = match found {

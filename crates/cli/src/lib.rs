@@ -59,7 +59,7 @@ mod text;
 mod verify;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use context::Context;
+use context::{Context, Shared};
 use faultlab_check::Verdict;
 use faultlab_ops::api::json;
 use output::{Failure, Report as _};
@@ -178,16 +178,16 @@ impl From<Exit> for ExitCode {
 /// Runs the command with the arguments of this process.
 pub fn main(build: Build) -> ExitCode {
     faultlab_programs::init();
-    crash::guard(move || {
-        let mut command = Arguments::command();
-        let matches = command.get_matches_mut();
-        let cx = &Context::new(build, files::is_forced(&matches));
-        consent::require(cx, &command, &matches);
-        let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit());
-        // The lab looks after its own processes and files.
-        if !matches!(arguments.command, Command::Lab(_)) {
-            interrupt::catch_signals();
-        }
+    let mut command = Arguments::command();
+    let matches = command.get_matches_mut();
+    let cx = &Context::new(build, files::is_forced(&matches));
+    consent::require(cx, &command, &matches);
+    let arguments = Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit());
+    // The lab looks after its own processes and files.
+    if !matches!(arguments.command, Command::Lab(_)) {
+        interrupt::catch_signals(cx.clone());
+    }
+    let exit = crash::guard(|| {
         let result = match arguments.command {
             Command::Run(WithChanges { arguments, set }) => run::run(&cx.with_changes(set), &arguments),
             Command::Sweep(WithChanges { arguments, mut set }) => {
@@ -219,12 +219,11 @@ pub fn main(build: Build) -> ExitCode {
             Command::Schema(arguments) => schema::run(cx, &arguments),
             Command::Completions(arguments) => completions::run(&arguments),
         };
-        let exit = result.unwrap_or_else(Failure::report);
-        let exit = junit::write().map_or_else(Failure::report, |()| exit);
-        // Work that was cut short has not passed.
-        if interrupt::asked() { exit.max(Exit::Unknown) } else { exit }
-    })
-    .into()
+        result.unwrap_or_else(Failure::report)
+    });
+    let exit = junit::write(cx).map_or_else(Failure::report, |()| exit);
+    // Work that was cut short has not passed.
+    if cx.interrupt.asked() { exit.max(Exit::Unknown) } else { exit }.into()
 }
 
 type Result<T = Exit> = std::result::Result<T, Failure>;

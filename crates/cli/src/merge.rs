@@ -135,7 +135,7 @@ fn explanation(cx: &Context, file: &Path, header: &Header, tally: &Tally) -> Exp
         let text = loaded.text();
         let scenario = loaded.into_scenario();
         // The journal names the file, and seeds run again to explain the result.
-        if consent::obtain(Scenario::of(&*scenario)).is_err() {
+        if consent::obtain(cx, Scenario::of(&*scenario)).is_err() {
             return Some(unexplained("Without --yes no program starts"));
         }
         let drawn = (header.mix.parse().ok()?, header.order.parse().ok()?);

@@ -21,7 +21,7 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 /// Makes sure that the program of a scenario may and can be started, if it has one.
 pub(super) fn check(cx: &Context, path: &Path, scenario: &dyn AnyScenario) -> Result<()> {
     let Some(scenario) = Scenario::of(scenario) else { return Ok(()) };
-    consent::obtain([scenario])?;
+    consent::obtain(cx, [scenario])?;
     let (name, text) = (files::file_of(path).display().to_string(), files::text_of(cx, path).unwrap_or_default());
     let refuse = |problem| Err(Failure::Scenario(Box::new(ScenarioError::new(&name, &text, vec![problem]))));
     scenario.obstacle(&text).map_or(Ok(()), refuse)
@@ -40,11 +40,11 @@ pub(super) fn check_repeatable(cx: &Context, path: &Path, scenario: &dyn AnyScen
 pub(super) fn confirm<'a>(cx: &Context, found: impl Iterator<Item = &'a PathBuf>) -> Result<()> {
     let loaded = found.filter_map(|path| files::load(cx, path).ok());
     let scenarios: Vec<_> = loaded.filter(|scenario| Scenario::of(&**scenario).is_some()).collect();
-    consent::obtain(scenarios.iter().filter_map(|scenario| Scenario::of(&**scenario)))
+    consent::obtain(cx, scenarios.iter().filter_map(|scenario| Scenario::of(&**scenario)))
 }
 
 /// Says that other runs come first, if the plan of a seed is derived from them.
-pub(super) fn prepare_plan(scenario: &dyn AnyScenario, seed: Option<u64>, has_tape: bool) -> Result<()> {
+pub(super) fn prepare_plan(cx: &Context, scenario: &dyn AnyScenario, seed: Option<u64>, has_tape: bool) -> Result<()> {
     let Some(scenario) = Scenario::of(scenario) else { return Ok(()) };
     let earlier = scenario.earlier_seeds(seed.unwrap_or(scenario.seed()));
     if earlier.is_empty() {
@@ -55,7 +55,7 @@ pub(super) fn prepare_plan(scenario: &dyn AnyScenario, seed: Option<u64>, has_ta
         let help = "run it once with --write-explicit FILE in place of --tape, and use that file from then on";
         return Err(Failure::input(format!("{cause}, which are not on the tape"), help));
     }
-    consent::obtain([scenario])?;
+    consent::obtain(cx, [scenario])?;
     output::note(&format!("{cause}, so they come first. `faultlab run --write-explicit FILE` writes it down."));
     Ok(())
 }

@@ -3,7 +3,7 @@
 use super::files::{self, Batch, Place};
 use super::numbers::{count, jobs, moment};
 use super::output::{self, BOLD, DIM, Failure, styled};
-use super::{Context, Exit, interrupt, programs, progress, text};
+use super::{Context, Exit, programs, progress, text};
 use faultlab_ops::{self as ops, Loaded, Progress};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{AnyPattern, AnyScenario, Class, Document, Orders, RunOptions};
@@ -61,7 +61,7 @@ pub(super) struct Arguments {
 
 pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let loaded = files::open_plan(cx, &arguments.file, arguments.seed, arguments.class, arguments.order)?;
-    programs::prepare_plan(loaded.scenario(), arguments.seed, false)?;
+    programs::prepare_plan(cx, loaded.scenario(), arguments.seed, false)?;
     programs::check_repeatable(cx, &arguments.file, loaded.scenario(), "shrinking")?;
     let place = place(cx, arguments, loaded.scenario());
     files::keep_inputs(&place, &[&arguments.file])?;
@@ -76,9 +76,9 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
         if let Progress::Shrinking(now) = progress {
             bar.set_message(format!("{}, {} tried, {} cuts: {}", now.pass, now.runs, now.accepted, say(&now.size)));
         }
-        progress::stop_if(interrupt::asked() || begun.elapsed() >= within)
+        progress::stop_if(cx.interrupt.asked() || begun.elapsed() >= within)
     };
-    interrupt::listen();
+    cx.interrupt.listen();
     let mut options = ops::shrink::Options::default();
     options.property.clone_from(&arguments.property);
     options.runs = arguments.runs;

@@ -7,7 +7,7 @@ use super::output::{self, BOLD, DIM, Failure, styled};
 use super::part::Part;
 use super::run::ci;
 use super::sweep_report::{self, Explanation, Shown};
-use super::{Context, Exit, files, interrupt, junit, programs, progress};
+use super::{Context, Exit, files, junit, programs, progress};
 use faultlab_ops::Limits;
 use faultlab_ops::sweep::{self, Swept};
 use faultlab_ops::{Loaded, Progress};
@@ -137,9 +137,9 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     for (index, file) in files.iter().enumerate() {
         let result = one(cx, &Arguments { file: file.clone(), quiet, ..arguments.clone() });
         let test = result.as_ref().map(|(_, test)| test.clone());
-        junit::note(index, test.unwrap_or_else(|failure| ci::Outcome::of(cx, file, Err(failure))));
+        junit::note(cx, index, test.unwrap_or_else(|failure| ci::Outcome::of(cx, file, Err(failure))));
         worst = worst.max(result?.0);
-        if interrupt::asked() {
+        if cx.interrupt.asked() {
             break;
         }
     }
@@ -182,10 +182,10 @@ fn one(cx: &Context, arguments: &Arguments) -> super::Result<(Exit, ci::Outcome)
     if done > 0 {
         output::note(&format!("Continuing {}: {done} of {all} seeds are done", folder.display()));
     }
-    interrupt::listen();
+    cx.interrupt.listen();
     let begun = Instant::now();
     let bar = progress::seeds(all, done, arguments.quiet);
-    let swept = work(&loaded, &options, arguments.jobs, &bar, &mut journal);
+    let swept = work(cx, &loaded, &options, arguments.jobs, &bar, &mut journal);
     bar.finish_and_clear();
     let swept = swept?;
     finish(cx, arguments, scenario, mix, &header, &swept, (swept.tally.verdicts().seeds - done, begun.elapsed()))
@@ -229,6 +229,7 @@ fn folder(cx: &Context, arguments: &Arguments, scenario: &dyn AnyScenario) -> Pa
 
 /// Runs the seeds that are left, and notes each outcome in the journal.
 fn work(
+    cx: &Context,
     loaded: &Loaded,
     options: &sweep::Options,
     jobs: Option<u32>,
@@ -252,7 +253,7 @@ fn work(
         }
         progress::stop_if(noted.is_err())
     };
-    let control = progress::control(jobs).with_cancellation(interrupt::TOKEN.clone());
+    let control = progress::control(jobs).with_cancellation(cx.interrupt.token.clone());
     let swept = sweep::sweep(loaded, options, &mut control.with_progress(follow));
     let swept = if matches!(swept, Err(Failure::Cancelled)) { Ok(kept) } else { swept };
     noted.map_err(|error| journal.broke_off(&error)).and(swept)

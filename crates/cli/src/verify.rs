@@ -5,7 +5,7 @@
 //! because it was computed and not met by chance.
 
 use super::output::{self, Failure, GOOD, styled};
-use super::{Context, Exit, diff, files, interrupt};
+use super::{Context, Exit, diff, files};
 use faultlab_programs::Scenario;
 use faultlab_scenario::{Class, Orders};
 use std::path::{Path, PathBuf};
@@ -75,7 +75,7 @@ fn run_again(
         .env("FAULTLAB_VERIFY", "another environment")
         .stdout(Stdio::null())
         .stderr(Stdio::piped());
-    let output = interrupt::run(&mut command).map_err(|error| failed(&error.to_string()))?;
+    let output = cx.interrupt.run(&mut command).map_err(|error| failed(&error.to_string()))?;
     let find = |folder: &Path| std::fs::read_dir(folder).ok()?.next()?.ok().map(|entry| entry.path());
     let trace = find(out).map(|pattern| pattern.join(files::results_of(cx, scenario)).join("trace.jsonl"));
     trace.ok_or_else(|| failed(&String::from_utf8_lossy(&output.stderr)))

@@ -1,14 +1,16 @@
 //! The reasoning behind every experiment: run the same world again with one thing changed, and compare.
 //!
-//! Any change makes a run take another course, so two runs always differ somewhat. A [`Test`] tells a real difference from chance,
-//! [`Paired`] repeats it under further seeds, and [`minimal`] finds the changes that are needed.
+//! A [`Runner`] makes each run once. Any change makes a run take another course, so two runs always differ somewhat. A [`Test`] tells a
+//! real difference from chance, [`Paired`] repeats it under further seeds, and [`minimal`] finds the changes that are needed.
 
 mod count;
 mod minimal;
 mod paired;
+mod runner;
 mod test;
 
 pub use count::Count;
 pub use minimal::minimal;
 pub use paired::Paired;
+pub use runner::Runner;
 pub use test::{Change, Test};

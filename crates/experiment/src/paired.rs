@@ -11,38 +11,66 @@ pub struct Paired {
     test: Test,
     suspected: Change,
     pairs: Vec<(Count, Count)>,
+    /// With those that gave no pair.
+    seeds: usize,
 }
 
 impl Paired {
     /// The budget. What these seeds cannot decide is unknown.
     pub const MAX_SEEDS: usize = 12;
 
-    /// Add only fresh seeds: the one that has raised the suspicion was picked for its difference.
     pub fn new(test: Test, suspected: Change) -> Self {
-        Self { test, suspected, pairs: Vec::new() }
+        Self { test, suspected, pairs: Vec::new(), seeds: 0 }
     }
 
-    pub fn add(&mut self, new: Count, old: Count) {
-        self.pairs.push((new, old));
+    /// Runs further seeds until each suspicion has an [`answer`](Self::answer). The `seed` that has raised them was picked for its
+    /// difference, and so does not count.
+    ///
+    /// `measure` gets a seed and the indices of those that are still open. It returns the new and the old count for each,
+    /// unless a run was stopped. Such a seed acquits no version.
+    pub fn decide<E>(
+        all: &mut [Self],
+        mut seed: u64,
+        mut measure: impl FnMut(u64, &[usize]) -> Result<Vec<Option<(Count, Count)>>, E>,
+    ) -> Result<(), E> {
+        loop {
+            let open = Vec::from_iter((0..all.len()).filter(|index| all[*index].is_open()));
+            if open.is_empty() {
+                return Ok(());
+            }
+            seed = seed.wrapping_add(1);
+            for (index, pair) in open.iter().zip(measure(seed, &open)?) {
+                all[*index].pairs.extend(pair);
+                all[*index].seeds += 1;
+            }
+        }
     }
 
-    /// The suspected change, `Same` or `Unknown`. It is `None` while another seed is needed.
-    pub fn answer(&self) -> Option<Change> {
+    fn is_open(&self) -> bool {
+        self.answer() == Change::Unknown && self.seeds < Self::MAX_SEEDS
+    }
+
+    /// The suspected change, `Same` or `Unknown`.
+    pub fn answer(&self) -> Change {
         let new: Count = self.pairs.iter().map(|(new, _)| new).sum();
         let old: Count = self.pairs.iter().map(|(_, old)| old).sum();
         let change = self.test.compare(new, old);
         let is_gone = change == Change::Same || (new.fraction() > old.fraction()) != (self.suspected == Change::Worse);
         match self.pairs.len() {
-            2.. if is_gone => Some(Change::Same),
-            3.. if change == self.suspected && self.do_seeds_agree() => Some(change),
-            Self::MAX_SEEDS.. => Some(Change::Unknown),
-            _ => None,
+            2.. if is_gone => Change::Same,
+            3.. if change == self.suspected && self.do_seeds_agree() => change,
+            _ => Change::Unknown,
         }
     }
 
     /// Under how many seeds the new version was the worse one.
     pub fn times_worse(&self) -> usize {
         self.pairs.iter().filter(|(new, old)| new.fraction() > old.fraction()).count()
+    }
+
+    /// Under how many seeds a run was stopped.
+    pub fn times_stopped(&self) -> usize {
+        self.seeds - self.pairs.len()
     }
 
     /// By the paired t-test, or by the sign test if the differences vary too much in size for that.
@@ -63,13 +91,13 @@ mod tests {
 
     /// The answer for these failures among 1,000 requests, and the seeds that it took.
     fn answer(failures: &[(u64, u64)]) -> (Change, usize) {
-        let mut paired = Paired::new(Test::ANY, Change::Worse);
-        let mut seeds = failures.iter().cycle().enumerate();
-        let add = |(seed, &(new, old)): (usize, &(u64, u64))| {
-            paired.add(Count { all: 1_000, bad: new }, Count { all: 1_000, bad: old });
-            Some((paired.answer()?, seed + 1))
+        let mut paired = [Paired::new(Test::ANY, Change::Worse)];
+        let measure = |seed: u64, _: &[usize]| {
+            let (new, old) = failures[(seed - 1) as usize % failures.len()];
+            Ok::<_, ()>(vec![Some((Count { all: 1_000, bad: new }, Count { all: 1_000, bad: old }))])
         };
-        seeds.find_map(add).unwrap()
+        Paired::decide(&mut paired, 0, measure).unwrap();
+        (paired[0].answer(), paired[0].pairs.len())
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! From the text of a scenario, with a variant and changes, to a scenario that operations take.
 
-use crate::{Cancellation, Error, Limits, Result, changes};
+use crate::changes::{self, Key};
+use crate::{Cancellation, Error, Limits, Result};
 use faultlab_scenario::{AnyPattern, AnyScenario, Catalogue, Class, LimitsTable, Orders, Problem, nearest};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use toml::de::DeTable;
@@ -176,13 +177,13 @@ impl Loaded {
         if i64::try_from(limits.events).is_err() || self.events() <= limits.events {
             return Ok(None);
         }
-        let lower = [format!("limits.events={}", limits.events)];
+        let lower = [Key::of(&["limits", "events"]).set(limits.events)];
         let mut source = self.source.clone();
-        source.changes.extend_from_slice(&lower);
+        source.changes.push(lower[0].to_string());
         let mut bounded = load(&[self.pattern], source, &Limits { events: u64::MAX, ..*limits })?;
         // No change reaches a variant that removes the whole table.
         if bounded.events() > limits.events {
-            let table = changes::applied(bounded.scenario.document().0, &lower).map_err(Error::BadChange)?;
+            let table = changes::applied(bounded.scenario.document().0, &lower)?;
             bounded.scenario = load_table(&[self.pattern], &self.source.name, &table, &lower)?.0;
             bounded.events = OnceLock::from(limits.events);
         }
@@ -228,14 +229,18 @@ pub fn load_table(
     patterns: &Catalogue,
     name: &str,
     table: &Table,
-    changes: &[String],
+    changes: &[impl ToString],
 ) -> Result<(Box<dyn AnyScenario>, String)> {
     let text = toml::to_string(table).expect("what was read can be written");
     match faultlab_scenario::load(patterns, name, &text) {
         Ok(scenario) => Ok((scenario, text)),
         Err(error) => {
             let problem = error.problems().next().cloned().unwrap_or(Problem::new(0..0, "", None));
-            Err(Error::Changed { name: name.to_owned(), changes: changes.to_vec(), problem })
+            Err(Error::Changed {
+                name: name.to_owned(),
+                changes: changes.iter().map(ToString::to_string).collect(),
+                problem,
+            })
         }
     }
 }

@@ -8,15 +8,16 @@ use super::settings::{Config, Timing};
 use faultlab_ptrace::{Folder, Launch, Machine, Program, Trouble};
 use std::sync::OnceLock;
 
-/// Decides whether a program may start. It gets the name under which the scenario was loaded, and the command with its
-/// environment, in one line. It is called for each node of each run, from any thread.
-pub type Gate = fn(scenario: &str, command: &str) -> bool;
+type Gate = Box<dyn Fn(&str, &str) -> bool + Send + Sync>;
 
 static GATE: OnceLock<Gate> = OnceLock::new();
 
 /// Starts no program in this process from now on unless `gate` agrees. The first gate stays.
-pub fn require_consent(gate: Gate) {
-    GATE.get_or_init(|| gate);
+///
+/// It gets the name under which the scenario was loaded, and the command with its environment, in one line. It is called for each node
+/// of each run, from any thread.
+pub fn require_consent(gate: impl Fn(&str, &str) -> bool + Send + Sync + 'static) {
+    GATE.get_or_init(|| Box::new(gate));
 }
 
 /// Whether the program of a scenario may start.

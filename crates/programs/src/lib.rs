@@ -27,7 +27,7 @@ mod story;
 mod wire;
 mod workload;
 
-pub use consent::{Gate, require_consent};
+pub use consent::require_consent;
 pub use faultlab_ptrace::init;
 pub use node::{Cause, Stop};
 pub use scenario::Process;

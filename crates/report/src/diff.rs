@@ -74,7 +74,13 @@ fn is_cut(header: &str) -> bool {
 
 /// Whether two texts are the same value. Equal texts are, and most are equal.
 fn is_same(left: &str, right: &str) -> bool {
-    let value = |text| serde_json::from_str::<serde_json::Value>(text).ok();
+    let value = |text| {
+        let mut value: serde_json::Value = serde_json::from_str(text).ok()?;
+        if let Some(serde_json::Value::String(name)) = value.get_mut("property") {
+            faultlab_check::migrate::rename(name);
+        }
+        Some(value)
+    };
     left == right || value(left).is_some_and(|left| value(right) == Some(left))
 }
 
@@ -99,6 +105,11 @@ mod tests {
         let found =
             of("{\"a\":1}\n{\"t\":1,\"x\":\"é\"}\n", "\u{feff}{\"a\": 1}\r\n{\"x\": \"\\u00e9\", \"t\": 1}\r\n\r\n");
         assert!(found.is_none() && found.headers.is_none() && found.common == 1, "{found:?}");
+    }
+
+    #[test]
+    fn a_former_name_of_a_property_is_no_difference() {
+        assert!(is_same(r#"{"property":"served-in-the-calm"}"#, r#"{"property":"served-when-healthy"}"#));
     }
 
     #[test]

@@ -18,14 +18,10 @@ fn compared_with_itself(architecture: &Architecture) -> Change {
     if Test::ANY.compare(new, old) == Change::Same {
         return Change::Same;
     }
-    let mut paired = Paired::new(Test::ANY, if new.share() > old.share() { Change::Worse } else { Change::Better });
-    loop {
-        let (new, old) = pair();
-        paired.add(new, old);
-        if let Some(answer) = paired.answer() {
-            return answer;
-        }
-    }
+    let suspected = if new.share() > old.share() { Change::Worse } else { Change::Better };
+    let mut paired = [Paired::new(Test::ANY, suspected)];
+    Paired::decide(&mut paired, 0, |_, _| Ok::<_, ()>(vec![Some(pair())])).unwrap();
+    paired[0].answer()
 }
 
 #[test]

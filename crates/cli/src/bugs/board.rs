@@ -7,7 +7,7 @@ use crate::files::{self, Batch};
 use crate::numbers::count;
 use crate::output::{self};
 
-use crate::{Context, Exit, interrupt};
+use crate::{Context, Exit};
 use faultlab_render::charts::{self, Rate, Rates};
 use faultlab_scenario::{AnyPattern, Bug};
 
@@ -23,12 +23,12 @@ pub(super) fn show(
     files::check_results(cx, &folder, |_| true)?;
     let batch = Batch::new(cx, &folder)?;
     let mut lines = Vec::new();
-    for bug in planted.iter().take_while(|_| !interrupt::asked()) {
+    for bug in planted.iter().take_while(|_| !cx.interrupt.asked()) {
         lines.push(line(cx, arguments, pattern, *bug)?);
     }
-    let interrupted = interrupt::asked();
+    let interrupted = cx.interrupt.asked();
     let rows = lines.iter().map(BoardRow::of).collect();
-    let board = Json::new(arguments, pattern, Board { order: arguments.order.to_string(), rows });
+    let board = Json::new(cx, arguments, pattern, Board { order: arguments.order.to_string(), rows });
     match arguments.json {
         true => output::data(&crate::json::line(&board))?,
         false => output::result(&table(arguments, pattern, &lines))?,

@@ -3,10 +3,11 @@
 use super::json::{Comparison, ComparisonRow, Json, OrderStandings, Rate};
 use super::table::facts;
 use super::{Arguments, our_fault, row, scenario};
+use crate::Context;
+use crate::Exit;
 use crate::layout::Table;
 use crate::numbers::thousands;
 use crate::output::{self, BOLD, DIM, styled};
-use crate::{Exit, interrupt};
 use faultlab_scenario::{AnyPattern, Bug};
 use faultlab_search::explore::scoreboard::{Row, Standing, Standings};
 use std::fmt::Write as _;
@@ -18,26 +19,31 @@ struct Line {
 }
 
 /// Measures each bug under each order, and shows how they compare with the first.
-pub(super) fn show(arguments: &Arguments, pattern: &dyn AnyPattern, planted: &[Option<Bug>]) -> crate::Result {
+pub(super) fn show(
+    cx: &Context,
+    arguments: &Arguments,
+    pattern: &dyn AnyPattern,
+    planted: &[Option<Bug>],
+) -> crate::Result {
     let mut lines = Vec::new();
     for bug in planted.iter().flatten() {
         let scenario = scenario(pattern, Some(bug))?;
         let orders = arguments.compare.iter();
-        let rows = orders.map(|orders| row(arguments, pattern, &*scenario, Some(*bug), *orders).0).collect();
+        let rows = orders.map(|orders| row(cx, arguments, pattern, &*scenario, Some(*bug), *orders).0).collect();
         // A line that was interrupted compares nothing.
-        if interrupt::asked() {
+        if cx.interrupt.asked() {
             break;
         }
         lines.push(Line { bug: *bug, rows });
     }
     match arguments.json {
-        true => output::data(&crate::json::line(&json_of(arguments, pattern, &lines)))?,
+        true => output::data(&crate::json::line(&json_of(cx, arguments, pattern, &lines)))?,
         false => output::result(&text(arguments, pattern, &lines))?,
     }
     if let Some(exit) = our_fault(lines.iter().flat_map(|line| &line.rows)) {
         return Ok(exit);
     }
-    Ok(if interrupt::asked() { Exit::Unknown } else { Exit::Passed })
+    Ok(if cx.interrupt.asked() { Exit::Unknown } else { Exit::Passed })
 }
 
 /// Expected seeds with their interval: `84 [48, 146]`; above its lower end if it was not found.
@@ -85,10 +91,10 @@ fn standings(lines: &[Line], place: usize) -> Standings {
     Standings::of(lines.iter().map(|line| (&line.rows[place], &line.rows[0])))
 }
 
-fn json_of(arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Json<Comparison> {
+fn json_of(cx: &Context, arguments: &Arguments, pattern: &dyn AnyPattern, lines: &[Line]) -> Json<Comparison> {
     let orders: Vec<String> = arguments.compare.iter().map(ToString::to_string).collect();
     let row = |line: &Line| ComparisonRow { bug: line.bug.name, orders: line.rows.iter().map(Rate::of).collect() };
     let against = |index: usize| OrderStandings { order: orders[index].clone(), standings: standings(lines, index) };
     let against_the_first = (1..orders.len()).map(against).collect();
-    Json::new(arguments, pattern, Comparison { orders, rows: lines.iter().map(row).collect(), against_the_first })
+    Json::new(cx, arguments, pattern, Comparison { orders, rows: lines.iter().map(row).collect(), against_the_first })
 }

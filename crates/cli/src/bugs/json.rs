@@ -1,6 +1,7 @@
 //! What `faultlab bugs --json` prints, and `bugs.json`.
 
 use super::{Arguments, Line, Story};
+use crate::Context;
 use faultlab_scenario::AnyPattern;
 use faultlab_search::explore::scoreboard::{Row, Standings};
 use serde::Serialize;
@@ -22,7 +23,7 @@ pub(super) struct Json<T> {
 }
 
 impl<T> Json<T> {
-    pub(super) fn new(arguments: &Arguments, pattern: &dyn AnyPattern, results: T) -> Self {
+    pub(super) fn new(cx: &Context, arguments: &Arguments, pattern: &dyn AnyPattern, results: T) -> Self {
         Self {
             format_version: 1,
             version: env!("CARGO_PKG_VERSION"),
@@ -30,7 +31,7 @@ impl<T> Json<T> {
             seeds: arguments.seeds,
             from: arguments.from,
             mix: arguments.mix(pattern).to_string(),
-            interrupted: crate::interrupt::asked(),
+            interrupted: cx.interrupt.asked(),
             results,
         }
     }

@@ -10,7 +10,7 @@ use super::numbers::{how_many, jobs};
 use super::output::{self, Failure};
 use super::progress::{self, threads};
 use super::sweep::seeds;
-use super::{Context, Exit, interrupt};
+use super::{Context, Exit};
 use faultlab_core::engine::trace::RecordKind;
 use faultlab_scenario::{AnyPattern, AnyScenario, Bug, Orders, RunOptions, nearest};
 use faultlab_search::explore::mix::Mix;
@@ -117,10 +117,10 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let pattern = pattern(cx, &arguments.pattern)?;
     let planted = planted(pattern, &arguments.bug)?;
     seeds(arguments.from, arguments.seeds)?;
-    interrupt::listen();
+    cx.interrupt.listen();
     match arguments.compare.is_empty() {
         true => board::show(cx, arguments, pattern, &planted),
-        false => compare::show(arguments, pattern, &planted),
+        false => compare::show(cx, arguments, pattern, &planted),
     }
 }
 
@@ -165,6 +165,7 @@ fn planted(pattern: &dyn AnyPattern, names: &[String]) -> super::Result<Vec<Opti
 
 /// Sweeps one row of the table, and tells how long it took.
 fn row(
+    cx: &Context,
     arguments: &Arguments,
     pattern: &dyn AnyPattern,
     scenario: &dyn AnyScenario,
@@ -183,7 +184,7 @@ fn row(
         bug,
         (arguments.mix(pattern), orders),
         &effort,
-        &interrupt::asked,
+        &|| cx.interrupt.asked(),
         &mut |found| {
             bar.inc(1);
             bar.set_message(format!("{name}: {found} found"));
@@ -196,7 +197,7 @@ fn row(
 /// One line of the scoreboard.
 fn line(cx: &Context, arguments: &Arguments, pattern: &dyn AnyPattern, bug: Option<Bug>) -> super::Result<Line> {
     let scenario = scenario(pattern, bug.as_ref())?;
-    let (row, took) = row(arguments, pattern, &*scenario, bug, arguments.order);
+    let (row, took) = row(cx, arguments, pattern, &*scenario, bug, arguments.order);
     let shrunk = if arguments.shrink { shrunk(cx, arguments, pattern, &*scenario, &row) } else { None };
     Ok(Line { row, took, shrunk })
 }
@@ -223,7 +224,7 @@ fn shrunk(
     let example = counts.fewest_events.as_ref()?;
     let plan = scenario.draw(example.class, arguments.order, example.seed);
     let begun = Instant::now();
-    let mut watch = |_: &shrink::Progress| !interrupt::asked() && begun.elapsed() < Duration::from_secs(60);
+    let mut watch = |_: &shrink::Progress| !cx.interrupt.asked() && begun.elapsed() < Duration::from_secs(60);
     let jobs = threads(arguments.jobs);
     let (found, cost) = shrink::shrink_on(jobs, pattern, &*plan, Some(property), Budget::default(), &mut watch).ok()?;
     let took = begun.elapsed();

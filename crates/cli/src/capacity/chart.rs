@@ -20,7 +20,7 @@ pub(super) fn add(
     if written.expectations.is_empty() {
         return Ok(None);
     }
-    let vary = setting.key.as_ref().map(|key| format!(" --vary {key}")).unwrap_or_default();
+    let vary = setting.key().map(|key| format!(" --vary {key}")).unwrap_or_default();
     let capacity = charts::Capacity {
         title: written.title.clone(),
         origin: format!(
@@ -28,7 +28,7 @@ pub(super) fn add(
             text::command(cx, "capacity", &arguments.file, &vary),
             env!("CARGO_PKG_VERSION")
         ),
-        across: format!("{}{}", setting.key.as_deref().unwrap_or("requests"), setting.unit.axis()),
+        across: format!("{}{}", setting.key().unwrap_or("requests".into()), setting.unit.axis()),
         objectives: written.expectations.iter().map(objective).collect(),
         searches: report::answers(findings).map(|(name, answer)| probes(&name, answer, setting.unit)).collect(),
     };

@@ -15,11 +15,11 @@ pub(crate) fn text(cx: &Context, findings: &Capacity, file: Option<&Path>, chart
     let bounds = written.expectations.iter().map(|bound| format!("{} {}", bound.name, bound.bound));
     let settles = findings.expected_properties().map(str::to_owned);
     let objective = bounds.chain(settles).collect::<Vec<_>>().join(", ");
-    let name = setting.key.as_deref().unwrap_or("the rate");
+    let name = setting.key().unwrap_or("the rate".into());
     let about = if setting.is_measured { "about " } else { "" };
     let start = format!("In the file, {name} is {about}{}.", setting.unit.show(setting.start));
     let head = match findings.rate {
-        Some(rate) if setting.key.is_some() => format!("Objective: {objective} at {rate}. {start}"),
+        Some(rate) if !setting.is_rate() => format!("Objective: {objective} at {rate}. {start}"),
         Some(rate) => format!("Objective: {objective}. The search begins at {rate}."),
         None => format!("Objective: {objective}. {start}"),
     };

@@ -5,7 +5,7 @@ mod report;
 
 use super::files::{self, Batch, Place};
 use super::numbers::{self, thousands};
-use super::{Context, interrupt, output, progress};
+use super::{Context, output, progress};
 use faultlab_check::Verdict;
 use faultlab_check::exhaustive::{Options, Progress, Strategy};
 use faultlab_core::engine::{Bytes, Span};
@@ -87,8 +87,8 @@ impl Arguments {
     }
 
     /// What stops the search now.
-    fn limit(&self, progress: &Progress, took: Duration, time: Span) -> Option<&'static str> {
-        if interrupt::asked() {
+    fn limit(&self, cx: &Context, progress: &Progress, took: Duration, time: Span) -> Option<&'static str> {
+        if cx.interrupt.asked() {
             Some("Ctrl-C")
         } else if took >= Duration::from_nanos(time.as_nanos()) {
             Some("--time")
@@ -114,11 +114,11 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     let mut limit = None;
     // Rising bounds use up whatever time they get.
     let time = arguments.time.unwrap_or(Span::from_secs(if scenario.has_check_table() { 600 } else { 60 }));
-    interrupt::listen();
+    cx.interrupt.listen();
     let follow = |progress: faultlab_ops::Progress<'_>| {
         if let faultlab_ops::Progress::Checking(progress) = progress {
             bar.set_message(line(progress, begun.elapsed()));
-            limit = arguments.limit(progress, begun.elapsed(), time);
+            limit = arguments.limit(cx, progress, begun.elapsed(), time);
         }
         progress::stop_if(limit.is_some())
     };
@@ -131,7 +131,7 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
     bar.finish_and_clear();
     let mut report = report?;
     // Rising bounds end at a limit by design, but nobody has chosen the moment of a signal as one.
-    if interrupt::asked() && report.verdict == Verdict::Pass {
+    if cx.interrupt.asked() && report.verdict == Verdict::Pass {
         report.verdict = Verdict::Unknown;
     }
     let written =

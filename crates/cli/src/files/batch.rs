@@ -7,24 +7,15 @@
 
 use super::record::{Record, State, digest, refusal};
 use super::{lock, unwritable};
-use crate::{Context, Result, output};
+use crate::{Context, Result, Shared, output};
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
-/// Temporary files of this process, and folders that were made for them, in the order in which they were made. The handler
-/// of signals removes them.
-static PENDING: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
-
-fn pending() -> MutexGuard<'static, Vec<PathBuf>> {
-    PENDING.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// Ends the process without temporary files.
-pub(crate) fn quit(code: i32) -> ! {
-    let mut pending = pending();
+pub(crate) fn quit(cx: &Context, code: i32) -> ! {
+    let mut pending = cx.pending.lock();
     remove(pending.drain(..));
     // The others cannot make new ones: they wait for the list, which is not released.
     std::process::exit(code)
@@ -60,6 +51,7 @@ pub(crate) struct Batch {
     owned: Vec<String>,
     /// Folders that were made for this batch, the outermost first.
     made: Vec<PathBuf>,
+    pending: Shared<Vec<PathBuf>>,
 }
 
 impl Batch {
@@ -77,6 +69,7 @@ impl Batch {
             written: Vec::new(),
             owned: Vec::new(),
             made: Vec::new(),
+            pending: cx.pending.clone(),
         };
         batch.make(folder)?;
         Ok(batch)
@@ -86,7 +79,7 @@ impl Batch {
         let missing: Vec<&Path> =
             folder.ancestors().filter(|path| !path.as_os_str().is_empty()).take_while(|path| !path.exists()).collect();
         let missing: Vec<PathBuf> = missing.iter().rev().map(|path| path.to_path_buf()).collect();
-        pending().extend(missing.iter().cloned());
+        self.pending.lock().extend(missing.iter().cloned());
         self.made.extend(missing);
         fs::create_dir_all(folder).map_err(|error| unwritable(folder, &error))
     }
@@ -111,7 +104,7 @@ impl Batch {
             return written.map_err(|error| unwritable(&place, &error));
         }
         remove_leftovers(&place);
-        let (temporary, mut file) = create(&place).map_err(|error| unwritable(&place, &error))?;
+        let (temporary, mut file) = create(&place, &self.pending).map_err(|error| unwritable(&place, &error))?;
         let filled = write(&mut file);
         self.written.push((temporary, file, name.into()));
         filled.map_err(|error| unwritable(&place, &error))
@@ -126,7 +119,7 @@ impl Batch {
     pub(crate) fn finish(mut self) -> Result<()> {
         // Two processes that write the same names do so one after the other, and a signal waits.
         let _folder = lock::wait(&self.folder);
-        let mut pending = pending();
+        let mut pending = self.pending.lock();
         self.owned.retain(|name| !self.written.iter().any(|(.., written)| written == name));
         match self.kind {
             Place::Working => self.replace()?,
@@ -212,7 +205,7 @@ impl Batch {
 /// What was not finished leaves nothing behind, not even the folders made for it.
 impl Drop for Batch {
     fn drop(&mut self) {
-        let mut pending = pending();
+        let mut pending = self.pending.lock();
         pending.retain(|path| !self.holds(path));
         let files = self.written.iter().map(|(temporary, ..)| temporary);
         remove(self.made.iter().chain(files).cloned());
@@ -226,13 +219,13 @@ pub(super) fn is_stream(place: &Path) -> bool {
 }
 
 /// Makes a temporary file for a place, and locks it.
-fn create(place: &Path) -> io::Result<(PathBuf, File)> {
+fn create(place: &Path, pending: &Shared<Vec<PathBuf>>) -> io::Result<(PathBuf, File)> {
     let name = place.file_name().unwrap_or_default().to_string_lossy();
     let process = std::process::id();
     for number in 0_u32.. {
         let number = if number == 0 { String::new() } else { format!("-{number}") };
         let temporary = place.with_file_name(format!(".{name}.{process}{number}.tmp"));
-        let mut pending = pending();
+        let mut pending = pending.lock();
         let file = match File::create_new(&temporary) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => continue,
             file => file?,

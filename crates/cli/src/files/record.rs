@@ -79,6 +79,16 @@ impl Record {
     }
 }
 
+/// Takes a file out of the record because it will go on changing. It would look edited.
+pub(crate) fn forget(folder: &Path, name: &str) {
+    let _folder = lock::wait(folder);
+    let mut record = Record::of(folder, false);
+    if record.entries.iter().any(|(known, _)| known == name) {
+        record.entries.retain(|(known, _)| known != name);
+        record.save();
+    }
+}
+
 /// Reads a file in parts, since a journal may be larger than the memory.
 pub(super) fn digest(path: &Path) -> io::Result<String> {
     let (mut file, mut digest, mut part) = (File::open(path)?, Digest::default(), Vec::new());

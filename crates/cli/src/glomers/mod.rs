@@ -89,7 +89,7 @@ fn run_seed(cx: &Context, arguments: &Arguments, level: Option<&Level>, options:
         return output::data(&text).map(|()| Exit::Passed);
     }
     let program = Scenario::of(&*scenario).expect("the pattern `process` loaded it");
-    crate::consent::give(program);
+    crate::consent::give(cx, program);
     if let Some(problem) = program.obstacle(&text) {
         return Err(refuse(&problem));
     }

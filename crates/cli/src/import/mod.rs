@@ -118,12 +118,12 @@ fn beside(compose: &str, name: &str) -> Option<super::Result<String>> {
         names.sort();
         return Some(Ok(names.join("\n")));
     }
-    (path.is_file() && !is_program(&path)).then(|| bytes::text(&path, HELP))
+    (path.is_file() && !is_binary(&path)).then(|| bytes::text(&path, HELP))
 }
 
-/// Whether a file is an executable or a jar. A container's command names these beside its configuration.
-fn is_program(path: &Path) -> bool {
-    let mut start = [0; 4];
-    let read = std::fs::File::open(path).and_then(|mut file| file.read_exact(&mut start));
-    read.is_ok() && matches!(&start, b"\x7fELF" | b"PK\x03\x04")
+/// A container's command names executables and keys beside its configuration. A text has no NUL, unless it is UTF-16.
+fn is_binary(path: &Path) -> bool {
+    let mut start = Vec::new();
+    let read = std::fs::File::open(path).and_then(|file| file.take(8_000).read_to_end(&mut start));
+    read.is_ok() && start.contains(&0) && !matches!(start[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
 }

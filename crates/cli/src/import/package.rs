@@ -1,6 +1,7 @@
 //! Helm charts and kustomizations: folders that only their own tool can turn into manifests.
 
 use super::HELP;
+use crate::Context;
 use crate::judge::bytes;
 use crate::output::Failure;
 use crate::text::quoted;
@@ -124,11 +125,11 @@ impl Package {
     }
 
     /// Runs that command, and returns the manifests.
-    pub(super) fn render(&self) -> Result<String> {
+    pub(super) fn render(&self, cx: &Context) -> Result<String> {
         let (program, arguments) = self.tool();
         let mut command = Command::new(program);
         command.args(arguments).arg(self.folder()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let output = crate::interrupt::run(&mut command).map_err(|error| {
+        let output = cx.interrupt.run(&mut command).map_err(|error| {
             let help = format!("install {program}, or run `{}` elsewhere and import its output", self.command());
             Failure::input(format!("{program} cannot be started: {}", files::said(&error)), help)
         })?;

@@ -72,7 +72,7 @@ impl Sources {
             }
         }
         if render == Render::Always || render == Render::Ask && user_agrees(&unrendered) {
-            unrendered.iter().try_for_each(|package| sources.add_rendered(package))?;
+            unrendered.iter().try_for_each(|package| sources.add_rendered(cx, package))?;
         } else {
             sources.leave_out(cx, &unrendered, paths)?;
         }
@@ -133,8 +133,8 @@ impl Sources {
         }
     }
 
-    fn add_rendered(&mut self, package: &Package) -> Result<()> {
-        self.rendered.push(File::new(format!("{} (rendered)", package.folder().display()), package.render()?));
+    fn add_rendered(&mut self, cx: &Context, package: &Package) -> Result<()> {
+        self.rendered.push(File::new(format!("{} (rendered)", package.folder().display()), package.render(cx)?));
         let limit =
             if package.is_chart() { ", with its default values. Nothing else in that folder is read" } else { "" };
         self.notes.push(format!("Rendered by `{}`{limit}.", package.command()));

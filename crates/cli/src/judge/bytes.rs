@@ -43,7 +43,7 @@ pub(crate) fn text_of(path: &Path, file: impl Read, help: &str) -> Result<String
     decoded(path, &bytes)
 }
 
-pub(super) fn decoded(path: &Path, bytes: &[u8]) -> Result<String> {
+fn decoded(path: &Path, bytes: &[u8]) -> Result<String> {
     let text = faultlab_scenario::decode(&path.display().to_string(), bytes);
     text.map_err(|error| Failure::input(error.message, error.help))
 }

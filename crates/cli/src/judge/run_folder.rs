@@ -41,9 +41,6 @@ fn beginning(file: &Path) -> Result<String> {
         let read = File::open(file).and_then(|file| file.take(SEARCHED).read_to_end(&mut bytes));
         read.map_err(|error| crate::files::unreadable(file, &error))?;
     }
-    // The limit may lie within a character.
-    if bytes.len() as u64 == SEARCHED {
-        bytes.truncate(bytes.iter().rposition(u8::is_ascii).map_or(0, |last| last + 1));
-    }
-    super::bytes::decoded(file, &bytes)
+    // A log has whatever its nodes have printed, and the options that are looked for are ASCII.
+    Ok(String::from_utf8_lossy(&bytes).into())
 }

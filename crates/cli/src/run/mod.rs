@@ -125,6 +125,8 @@ struct Row {
 }
 
 pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
+    // The command may end before it knows the scenarios in these paths.
+    junit::begin(cx, arguments.junit.as_deref(), &arguments.paths)?;
     let files = files::find(cx, &arguments.paths)?;
     if files.len() > 1 && arguments.write_explicit.is_some() {
         let message = "--write-explicit writes one scenario, but several were given";
@@ -179,7 +181,7 @@ fn one(
     if let Some(ci) = ci.as_ref().filter(|_| arguments.github) {
         ci::annotate(&path, ci);
     }
-    ci.into_iter().for_each(|outcome| junit::note(place, outcome));
+    ci.into_iter().for_each(|outcome| junit::note(cx, place, outcome));
     if let (false, Ok(done)) = (is_in_table, &outcome) {
         print(cx, &path, arguments, done, first)?;
     }
@@ -248,7 +250,7 @@ fn simulate(
     names: &mut OrderedSet<PathBuf>,
 ) -> super::Result<Done> {
     let loaded = files::open_plan(cx, path, arguments.seed, arguments.class, arguments.order)?;
-    programs::prepare_plan(loaded.scenario(), arguments.seed, arguments.tape.is_some())?;
+    programs::prepare_plan(cx, loaded.scenario(), arguments.seed, arguments.tape.is_some())?;
     let scenario = loaded.plan();
     explorer::check_window(arguments.window, &*scenario)?;
     match &arguments.tape {

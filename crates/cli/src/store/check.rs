@@ -31,8 +31,12 @@ pub(super) type Runs = std::result::Result<Vec<Outcome>, Exit>;
 impl<'a> Checker<'a> {
     /// Builds the store.
     pub(super) fn new(cx: &'a Context, track: &'a Track, project: &'a Project, words: &'a Dictionary) -> Result<Self> {
-        project.build()?;
-        let store = Store { patterns: &cx.patterns, command: &project.run, permit: consent::give };
+        project.build(cx)?;
+        let store = Store {
+            patterns: &cx.patterns,
+            command: &project.run,
+            permit: Box::new(|program| consent::give(cx, program)),
+        };
         Ok(Self { cx, track, store, words, shrinks: true })
     }
 

@@ -3,7 +3,7 @@
 use crate::files::{self, Batch, Place};
 use crate::layout::fact;
 use crate::output::{self, Failure};
-use crate::{Context, Result, interrupt};
+use crate::{Context, Result};
 use faultlab_ops::store::FILE;
 use faultlab_render::text::{Dictionary, Locale};
 use faultlab_scenario::{Problem, ScenarioError};
@@ -52,9 +52,9 @@ impl Project {
     }
 
     /// The compiler's messages go to standard error.
-    pub(super) fn build(&self) -> Result<()> {
+    pub(super) fn build(&self, cx: &Context) -> Result<()> {
         let Some(command) = &self.build else { return Ok(()) };
-        let built = interrupt::run(Command::new("sh").args(["-ec", command]).stdout(std::io::stderr()));
+        let built = cx.interrupt.run(Command::new("sh").args(["-ec", command]).stdout(std::io::stderr()));
         let (why, help) = match built.map(|built| built.status) {
             Ok(status) if status.success() => return Ok(()),
             // The shell's status for a program that it cannot find.

@@ -1,7 +1,7 @@
 //! The operations for programs that speak JSON: a request as text, and its answer as text.
 //!
-//! A [`Simulator`] answers requests about scenarios and studies, and `files` those about a user's
-//! files. Neither starts a thread or a process, so both also work in WebAssembly.
+//! A [`Simulator`] answers requests about scenarios and studies, `files` those about a user's files,
+//! and [`architecture`] edits a text. None starts a thread or a process, so all work in WebAssembly.
 //!
 //! ```text
 //! {"do": "run", "source": {"text": "title = ..", "set": ["network.loss=1%"]}}
@@ -12,6 +12,7 @@
 //! the same [`results`] with `--json`.
 
 pub mod answers;
+pub mod architecture;
 pub mod cap;
 pub mod challenge;
 #[cfg(feature = "import")]

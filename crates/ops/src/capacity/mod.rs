@@ -19,7 +19,8 @@ pub use relief::Relief;
 pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
-use crate::what_if::{SERVICES, Subject, as_arguments};
+use crate::changes::as_arguments;
+use crate::what_if::{SERVICES, Subject};
 use crate::{Control, Error, Loaded, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Rate;
@@ -95,7 +96,7 @@ impl Capacity {
         let fails = self.healthy.0[0].trial_at(needed).is_some_and(|trial| !trial.holds);
         // Near the limit, the first seed may fail where the others do not.
         let is_chance = self.healthy.interval().is_some_and(|(least, most)| (least..=most).contains(&needed));
-        self.setting.key.is_some() && fails && !is_limit_enough && !is_chance
+        !self.setting.is_rate() && fails && !is_limit_enough && !is_chance
     }
 
     /// The changes and the seed that repeat the first run beyond the limit, with the faults of the file. If there is no limit, it is the
@@ -162,12 +163,12 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
             true => Ok((question::unmet(&written).next().is_none(), written.clone())),
             false => question::objective(healthy, setting, value, seed, detail),
         };
-        let side = setting.key.is_none().then_some(Side::Below);
+        let side = setting.is_rate().then_some(Side::Below);
         let rough_setting = setting.clone();
         let rough_attempt = |value, seed, detail| attempt(&rough_setting, value, seed, detail);
         let rough = Question { start: setting.first(), guess, step: 100, side, attempt: &rough_attempt };
         let mut first = searcher.answer(&[rough])?.remove(0);
-        let refined = setting.sampling.refined(healthy, &first).filter(|_| setting.key.is_none());
+        let refined = setting.sampling.refined(healthy, &first).filter(|_| setting.is_rate());
         let setting = Setting { sampling: refined.unwrap_or(setting.sampling), ..setting };
         let without_faults =
             Question { attempt: &|value, seed, detail| attempt(&setting, value, seed, detail), ..rough };
@@ -177,14 +178,14 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         }
         let mut faulty = limits(&mut first, without_faults, &setting, &mut situation, &mut searcher)?;
         situation.sampling = setting.sampling;
-        if setting.key.is_none() {
+        if setting.is_rate() {
             judge_samples(&mut first, faulty.as_mut(), &mut situation);
         }
         if !is_of_faults {
             relief::add(&mut first, healthy, &setting);
         }
         searcher.control.step(searcher.runs, None)?;
-        let is_load = setting.key.is_none() && written.pattern == SERVICES;
+        let is_load = setting.is_rate() && written.pattern == SERVICES;
         let recovery = if is_load { recovery(healthy, &first, situation.sampling, &mut searcher)? } else { None };
         if let Some((overload, _)) = &recovery {
             situation.note_short_overload(overload.lasts);
@@ -210,7 +211,7 @@ fn limits(
     searcher.explain(first, &without_faults)?;
     follow_autoscaler(first, &without_faults, &situation.without_faults(), setting);
     // A reader who learns how many instances are too many still needs to know how many are too few.
-    let fewest = setting.key.as_ref().filter(|key| key.ends_with(".instances")).map(|_| 1);
+    let fewest = setting.key().filter(|key| key.ends_with(".instances")).map(|_| 1);
     find_other_edge(first, &without_faults, fewest);
     let Some((place, mut worst)) = answers.enumerate().min_by_key(|(_, answer)| answer.generosity()) else {
         return Ok(None);
@@ -227,7 +228,7 @@ fn limits(
     };
     find_other_edge(&mut worst, &Question { attempt: &in_all_places, ..without_faults }, opposite.or(fewest));
     // The instances that a loss needs may be too many for a database on any other day.
-    if let Some((limit, _)) = worst.median().filter(|_| setting.key.is_some() && first.median().is_some()) {
+    if let Some((limit, _)) = worst.median().filter(|_| !setting.is_rate() && first.median().is_some()) {
         let _ = first.0[0].probe(limit, without_faults.attempt);
     }
     relief::add(&mut worst, &subjects[place], setting);

@@ -3,9 +3,8 @@
 use super::answer::{Answer, Search, Trial};
 use super::search::{self, Edge, Side, Stop};
 use super::setting::{self, Setting};
-use crate::what_if::{
-    Intervention, Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99,
-};
+use crate::changes::Intervention;
+use crate::what_if::{Normal, PILES_UP, Subject, backlog, counts, dead_letters, own_requests, percentile_99};
 use crate::{Control, Error, Result};
 use faultlab_check::{PROGRESS, SETTLING};
 use faultlab_core::engine::ordered::OrderedSet;
@@ -233,7 +232,7 @@ pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: 
         scenario.check_causes(&mut run);
     }
     let holds = unmet(&run).next().is_none();
-    let is_too_quiet = setting.key.is_none() && value < setting.first() && run.stats.invoked < FEWEST;
+    let is_too_quiet = setting.is_rate() && value < setting.first() && run.stats.invoked < FEWEST;
     (run.end != End::Finished || !is_too_quiet).then_some((holds, run)).ok_or(None)
 }
 

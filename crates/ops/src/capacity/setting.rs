@@ -3,8 +3,8 @@
 use super::sample::Sampling;
 use super::search::rounded;
 use super::situation::FAULTS;
-use crate::changes::{self, get};
-use crate::what_if::{Intervention, Key, Scaled, Subject};
+use crate::changes::{self, Intervention, Key, get};
+use crate::what_if::{Scaled, Subject};
 use crate::{Error, Result};
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -110,8 +110,6 @@ pub(super) fn rate(millihertz: u64) -> Rate {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Setting {
-    /// Its key, or `None` for the rate of requests.
-    pub key: Option<String>,
     pub(super) path: Option<Key>,
     /// What its values count.
     pub unit: Unit,
@@ -132,7 +130,6 @@ impl Setting {
         let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.duration.as_nanos().max(1));
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
         Self {
-            key: None,
             path: None,
             unit: Unit::Millihertz,
             start,
@@ -163,8 +160,16 @@ impl Setting {
             let message = format!("--vary {key}: {value} is no count, rate, length of time or share");
             return Err(Error::input(message, "name one number; a key within a table follows a dot"));
         };
-        let key = Some(key.to_owned());
-        Ok(Self { key, path: Some(path), unit, start, is_measured: false, lowered: None, sampling })
+        Ok(Self { path: Some(path), unit, start, is_measured: false, lowered: None, sampling })
+    }
+
+    /// Its key, or `None` for the rate of requests.
+    pub fn key(&self) -> Option<String> {
+        self.path.as_ref().map(Key::to_string)
+    }
+
+    pub fn is_rate(&self) -> bool {
+        self.path.is_none()
     }
 
     /// Whether it is this setting of a service.
@@ -190,7 +195,7 @@ impl Setting {
     /// The [changes](Self::changes) for a value, with a duration that gives a sample, and the instances that autoscalers then keep.
     pub(super) fn settled(&self, subject: &Subject, value: u64) -> Option<Vec<Intervention>> {
         let mut changes = self.changes(subject, value)?;
-        let duration = self.sampling.duration(subject, value).filter(|_| self.key.is_none());
+        let duration = self.sampling.duration(subject, value).filter(|_| self.is_rate());
         changes.extend(duration.map(Intervention::duration));
         let settling = self.settling(subject);
         if !settling.is_empty() {

@@ -3,11 +3,8 @@
 use super::Options;
 use super::sample::Sampling;
 use super::setting::{self, Setting};
-use crate::changes::{get, parsed};
-use crate::what_if::{
-    Action, Intervention, Key, SERVICES, Subject, TimedFault, USUAL_PLACES, all_named, as_arguments, chance,
-    unfinished_release,
-};
+use crate::changes::{Action, Intervention, Key, TimedFault, as_arguments, get, parsed};
+use crate::what_if::{SERVICES, Subject, USUAL_PLACES, all_named, chance, unfinished_release};
 use crate::{Error, Result};
 use faultlab_architecture as architecture;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -205,7 +202,7 @@ impl Situation {
     /// The setting that `--vary` names, unless the loss has made it meaningless.
     pub(super) fn setting(&self, key: &str) -> Result<Setting> {
         let setting = Setting::named(&self.subject, key, self.sampling)?;
-        let key = setting.key.as_deref().unwrap_or(key);
+        let key = setting.key().unwrap_or_default();
         if self.places.is_empty() || !DELAYS.iter().any(|delay| key.ends_with(delay)) {
             return Ok(setting);
         }
@@ -332,7 +329,8 @@ fn victims(file: &Subject, lost: &str, notes: &mut Vec<String>) -> Result<(Vec<I
     notes.extend(file.note_on_brokers());
     let mut setup = Vec::new();
     let declared = file.places(kind).filter(|count| *count > 1 || kind == "machine");
-    let count = declared.unwrap_or(USUAL_PLACES.next_multiple_of(file.places("zone").unwrap_or(1)));
+    let pinned = file.last_pinned_machine().filter(|_| kind == "machine").unwrap_or(0);
+    let count = declared.unwrap_or(USUAL_PLACES.max(pinned).next_multiple_of(file.places("zone").unwrap_or(1)));
     if declared.is_none() {
         setup.push(Intervention::places(kind, count));
         notes.push(format!("The file has no `{kind}s`, so the instances of each service are spread over {count}."));

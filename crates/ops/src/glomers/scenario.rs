@@ -34,10 +34,12 @@ fn text(value: impl ToString) -> Option<Value> {
 /// The scenario in which a program runs with these options.
 pub fn scenario(program: &Program, level: Option<&Level>, options: &Options, seed: u64) -> Result<Document> {
     if options.servers() == 1 && options.faults().any(|kind| kind == "partition") {
-        return Err(Error::input(
-            "one server cannot be partitioned",
-            "raise --node-count, or leave out `--nemesis partition`",
-        ));
+        let help = if level.is_some() {
+            "raise --node-count"
+        } else {
+            "raise --node-count, or leave out `--nemesis partition`"
+        };
+        return Err(Error::input("one server cannot be partitioned", help));
     }
     let name = options.workload();
     let kind: Kind = Value::from(name).try_into().expect("the option takes only workloads");

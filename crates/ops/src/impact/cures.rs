@@ -4,8 +4,8 @@ use super::experiment::Experiment;
 use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
 use super::{headroom, timeouts};
-use crate::changes::{get, merged};
-use crate::what_if::{Intervention, Key, Subject};
+use crate::changes::{Intervention, Key, get, merged};
+use crate::what_if::Subject;
 use faultlab_architecture::brief::Brief;
 use faultlab_architecture::calls::{Backoff, Budget, Call, CallSettings, Ejection, Failures, Pool};
 use faultlab_architecture::operations::Scale;
@@ -26,8 +26,6 @@ const SEVERAL: &str = "more instances";
 pub struct Cure {
     /// What it is, such as `a breaker`.
     pub name: &'static str,
-    /// Lines of TOML, which `--set` takes too.
-    pub changes: Vec<String>,
     pub(super) interventions: Vec<Intervention>,
     /// What it takes in a real system, or what it assumes.
     pub caveat: Option<Text>,
@@ -46,6 +44,11 @@ pub struct Cure {
 }
 
 impl Cure {
+    /// Lines of TOML, which `--set` takes too.
+    pub fn changes(&self) -> Vec<String> {
+        self.interventions.iter().map(Intervention::line).collect()
+    }
+
     /// The timeout that it gives each attempt, if it sets one.
     pub fn timeout(&self) -> Option<Span> {
         self.calls.timeout
@@ -60,7 +63,7 @@ impl Cure {
 
     /// The text that adds it to a scenario, at the end of the file.
     pub fn pasted(&self) -> String {
-        format!("[[change]]\n{}", self.changes.join("\n"))
+        format!("[[change]]\n{}", self.changes().join("\n"))
     }
 }
 
@@ -98,7 +101,6 @@ pub(super) fn of(experiment: &Experiment, target: &Target, fault: Fault, loss: &
         }
     };
     cures.retain(|cure| !cure.interventions.is_empty());
-    cures.iter_mut().for_each(|cure| cure.changes = cure.interventions.iter().map(Intervention::line).collect());
     cures
 }
 

@@ -5,6 +5,7 @@ use super::objective::{self, percent};
 use crate::Result;
 use crate::what_if::own_requests;
 use faultlab_core::engine::Span;
+use faultlab_core::sim::End;
 use faultlab_experiment::{Change, Count, Paired, Test};
 
 pub(super) enum Decline {
@@ -29,29 +30,38 @@ pub(super) fn decline(
     old: &Experiment,
     old_name: &dyn Fn(&str) -> String,
 ) -> Result<Option<Decline>> {
-    let mut suspects = Vec::new();
+    let (mut suspects, mut seeds) = (Vec::new(), Vec::new());
     for (index, Measure { new, old, test, words }) in measures(new, old, old_name).into_iter().enumerate() {
         // The file's own seed only chooses what is worth further runs.
-        let is_suspect = test.is_worse(new, old.as_exact()) && new.bad > 2;
-        suspects.extend(words.filter(|_| is_suspect).map(|words| (index, words, Paired::new(test, Change::Worse))));
-    }
-    let mut seed = new.healthy.seed;
-    while suspects.iter().any(|(.., paired)| paired.answer().is_none()) {
-        seed = seed.wrapping_add(1);
-        let measured = measures(&new.with_seed(seed)?, &old.with_seed(seed)?, old_name);
-        for (index, words, paired) in suspects.iter_mut().filter(|(.., paired)| paired.answer().is_none()) {
-            paired.add(measured[*index].new, measured[*index].old);
-            if paired.answer() == Some(Change::Worse) {
-                return Ok(Some(Decline::Confirmed(words.clone())));
-            }
+        if let Some(words) = words.filter(|_| test.is_worse(new, old.as_exact()) && new.bad > 2) {
+            suspects.push((index, words));
+            seeds.push(Paired::new(test, Change::Worse));
         }
     }
-    let undecided = suspects.into_iter().find(|(.., paired)| paired.answer() == Some(Change::Unknown));
-    Ok(undecided.map(|(_, words, paired)| Decline::Undecided(format!("Without a fault, {words}. {}", tried(&paired)))))
+    Paired::decide(&mut seeds, new.healthy.seed, |seed, open| -> Result<_> {
+        let versions = [new.with_seed(seed)?, old.with_seed(seed)?];
+        let has_ended = versions.iter().all(|version| version.healthy.end == End::Finished);
+        let measured = has_ended.then(|| measures(&versions[0], &versions[1], old_name));
+        let pair = |suspect: &usize| measured.as_ref().map(|all| &all[suspects[*suspect].0]).map(|it| (it.new, it.old));
+        Ok(open.iter().map(pair).collect())
+    })?;
+    let first = |answer| suspects.iter().zip(&seeds).find(|(_, paired)| paired.answer() == answer);
+    Ok(match (first(Change::Worse), first(Change::Unknown)) {
+        (Some(((_, words), _)), _) => Some(Decline::Confirmed(words.clone())),
+        (_, Some(((_, words), paired))) => {
+            Some(Decline::Undecided(format!("Without a fault, {words}. {}", tried(paired))))
+        }
+        _ => None,
+    })
 }
 
 /// What the seeds have shown of a difference that they could not decide.
 pub(super) fn tried(paired: &Paired) -> String {
+    if let stopped @ 1.. = paired.times_stopped() {
+        return format!(
+            "Under {stopped} further seeds a run was stopped or broke down. Raise `events` in [limits], or lower the rate."
+        );
+    }
     format!(
         "It was worse under {} of {} further seeds, which chance may explain. A longer --for gives each run more requests.",
         paired.times_worse(),
@@ -86,7 +96,7 @@ fn measures(new: &Experiment, old: &Experiment, old_name: &dyn Fn(&str) -> Strin
     // What is rare shows only in a longer run.
     let runs = [new, old].map(Experiment::long_run);
     for file in [&new.objective, &old.objective] {
-        let [now, before] = runs.map(|run| objective::judge(file, run));
+        let [now, before] = runs.each_ref().map(|run| objective::judge(file, run));
         let bounds = now.into_iter().zip(before);
         all.extend(bounds.map(|(now, before)| Measure {
             new: now.count,

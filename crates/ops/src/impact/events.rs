@@ -4,7 +4,8 @@
 
 use super::experiment::Experiment;
 use super::targets::{self, Affected, Fault, Scope, Target};
-use crate::what_if::{Action, Intervention, Key, Subject, TimedFault, USUAL_PLACES};
+use crate::changes::{Action, Intervention, Key, TimedFault};
+use crate::what_if::{Subject, USUAL_PLACES};
 use faultlab_architecture::{Service, part};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::OrderedSet;

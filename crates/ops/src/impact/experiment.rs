@@ -6,20 +6,24 @@ use super::loss::{Loss, Standards};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
-use crate::what_if::{Action, Intervention, Key, Subject, TimedFault, backlog, chance, counts, dead_letters, outcomes};
+use crate::changes::{Action, Intervention, Key, TimedFault, as_arguments};
+use crate::what_if::{Subject, backlog, chance, counts, dead_letters, outcomes};
 use crate::{Error, Result};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
-use faultlab_experiment::Count;
+use faultlab_experiment::{Count, Paired, Runner};
 use faultlab_report::graph::{Effect, Service};
 use faultlab_scenario::{RunOptions, RunReport};
-use std::sync::OnceLock;
+use std::sync::Arc;
 use toml::{Table, Value};
 
 /// How long a fault lasts, unless fewer requests than [`FEWEST`] would arrive meanwhile, or a request takes nearly as long.
 const USUAL: Span = Span::from_secs(10);
 const FEWEST: u64 = 200;
+
+/// A fault that meets fewer requests is repeated under further seeds, until these add up to so many.
+const SAMPLE: u64 = 50;
 
 /// The longest fault. Faults and their aftermath must fit into one run.
 const LONGEST: Span = Span::from_secs(24 * 3_600);
@@ -52,14 +56,18 @@ pub(super) struct Experiment {
     pub(super) strained: Vec<String>,
     /// The file with its `[expect]`.
     pub(super) objective: Table,
-    /// The outcomes of a healthy run of each length, once one was needed.
-    baselines: [OnceLock<Baseline>; LENGTHS.len()],
+    /// The healthy runs, by the index of their length.
+    baselines: Runner<usize, Baseline>,
+    /// The runs with a failure, by its name and their changes.
+    losses: Runner<Vec<String>, Loss>,
+    /// The same system under the further seeds that complete a small sample.
+    siblings: Runner<u64, Arc<Self>>,
 }
 
 /// A run without a fault.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 enum Baseline {
-    Healthy(Outcomes),
+    Healthy(Arc<Outcomes>),
     /// It reached its limit of events.
     Stopped,
     Collapsed,
@@ -110,8 +118,22 @@ impl Experiment {
 
     /// The same system under a further seed.
     pub(super) fn with_seed(&self, seed: u64) -> Result<Self> {
-        // TOML has no greater numbers.
-        self.with(&[Key::of(&["seed"]).set(seed & i64::MAX as u64)])
+        self.with(&[Intervention::seed(seed)])
+    }
+
+    /// Under how many seeds each failure runs.
+    pub(super) fn seeds(&self) -> u64 {
+        SAMPLE.div_ceil((self.healthy.stats.invoked / 2).max(1)).min(Paired::MAX_SEEDS as u64)
+    }
+
+    /// Comparisons count up from the file's seed, and their samples must not overlap.
+    fn sibling_seed(&self, number: u64) -> u64 {
+        self.healthy.seed.wrapping_add(number << 32)
+    }
+
+    fn sibling(&self, number: u64) -> Result<Arc<Self>> {
+        let sibling = || Ok(Self { standards: self.standards.clone(), ..self.with_seed(self.sibling_seed(number))? });
+        self.siblings.try_run(number, || sibling().map(Arc::new))
     }
 
     /// For faults that are half as long as this healthy run.
@@ -126,22 +148,24 @@ impl Experiment {
             standards: Standards::of(objective, outcomes(&healthy)),
             healthy,
             objective: objective.clone(),
-            baselines: Default::default(),
+            baselines: Runner::default(),
+            losses: Runner::default(),
+            siblings: Runner::default(),
         }
     }
 
     /// The healthy run that is as long as a failure is watched.
-    fn watched_baseline(&self) -> Result<Option<&Outcomes>> {
+    fn watched_baseline(&self) -> Result<Option<Arc<Outcomes>>> {
         self.baseline(self.rung(self.begins() + self.lasts + self.watched()))
     }
 
     /// A run that is also long enough for the objective, which may hang on one request in a thousand. If that does not come to its
     /// end, it is a shorter one.
-    pub(super) fn long_run(&self) -> &Outcomes {
+    pub(super) fn long_run(&self) -> Arc<Outcomes> {
         let times = objective::requests_needed(&self.objective) / self.healthy.stats.invoked.max(FEWEST);
         let length = self.healthy.duration.times(times).max(self.begins() + self.lasts + self.watched());
         let longest = self.baseline(self.rung(length)).ok().flatten();
-        longest.or_else(|| self.watched_baseline().ok()?).unwrap_or(outcomes(&self.healthy))
+        longest.or_else(|| self.watched_baseline().ok()?).unwrap_or_else(|| outcomes(&self.healthy).clone().into())
     }
 
     /// After which time an answer is late by the file's own objective.
@@ -151,7 +175,7 @@ impl Experiment {
 
     /// How the healthy run misses the file's objective, if it does.
     pub(super) fn missed(&self) -> Option<String> {
-        objective::judge(&self.objective, self.long_run())
+        objective::judge(&self.objective, &self.long_run())
             .into_iter()
             .filter(|bound| bound.is_clear)
             .find_map(|bound| bound.missed)
@@ -170,7 +194,7 @@ impl Experiment {
     /// The smallest loss that a run of this length can tell from the failures of the healthy one.
     pub(super) fn resolution(&self, length: Span) -> Option<Share> {
         let rung = self.rung(length);
-        let total = self.standards.total(self.baseline(rung).ok()??);
+        let total = self.standards.total(&*self.baseline(rung).ok()??);
         Some(Count { all: total.good() / LENGTHS[rung], bad: chance(total.bad.div_ceil(LENGTHS[rung])) }.share())
     }
 
@@ -262,12 +286,14 @@ impl Experiment {
         self.lasts.times(WATCHED)
     }
 
-    /// The changes that make the file a run with this failure.
-    pub(super) fn changes(&self, target: &Target, fault: Fault, length: Span) -> Vec<Intervention> {
-        self.changes_for(target, fault, self.length_of(fault), length)
+    /// The changes that make the file the run in which a failure has this loss.
+    pub(super) fn changes(&self, target: &Target, fault: Fault, loss: &Loss) -> Vec<Intervention> {
+        let mut changes = self.changes_for(target, fault, self.length_of(fault), loss.duration);
+        changes.extend((loss.sibling > 0).then(|| Intervention::seed(self.sibling_seed(loss.sibling))));
+        changes
     }
 
-    /// The same for a fault that `lasts` another time.
+    /// The changes for a run of this `length` with a fault that `lasts` so long.
     fn changes_for(&self, target: &Target, fault: Fault, lasts: Span, length: Span) -> Vec<Intervention> {
         let who = Value::from(target.nodes.clone());
         let entry = |lasts, action| TimedFault { at: self.begins(), lasts: Some(lasts), action };
@@ -303,8 +329,19 @@ impl Experiment {
         names.any(|name| self.subject.failover(name).is_some() && keeps(name))
     }
 
-    /// Runs a failure. Most systems recover at once, so only the others are watched for long.
+    /// What a failure costs. A further seed does not count if the system breaks down under it by itself.
     pub(super) fn run(&self, target: &Target, fault: Fault) -> Result<Loss> {
+        let own = self.watch(target, fault)?;
+        let further = (1..self.seeds()).filter(|_| own.is_complete).filter_map(|sibling| {
+            let loss = self.sibling(sibling).ok()?.watch(target, fault).ok()?;
+            loss.is_complete.then_some(Loss { sibling, ..loss })
+        });
+        let all = Vec::from_iter([own.clone()].into_iter().chain(further));
+        Ok(Loss { guessed: guesses::of(self, target, fault), ..Loss::mean(all) })
+    }
+
+    /// Runs a failure under one seed. Most systems recover at once, so only the others are watched for long.
+    fn watch(&self, target: &Target, fault: Fault) -> Result<Loss> {
         let away = match fault {
             Fault::Crash => target.services.iter().map(|service| service.startup).fold(self.lasts, Span::max),
             Fault::Rollout => target.rollout,
@@ -340,8 +377,9 @@ impl Experiment {
     /// One run of a failure that has ended at this moment.
     fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
         let length = self.lasts.times(LENGTHS[rung]);
-        let run = self.subject.run(&self.changes(target, fault, length), None)?;
-        Ok(Loss { guessed: guesses::of(self, target, fault), ..self.loss(&run, fault, ended, rung)? })
+        let changes = self.changes_for(target, fault, self.length_of(fault), length);
+        let variant = [vec![fault.name().to_owned()], as_arguments(&changes)].concat();
+        self.losses.try_run(variant, || self.loss(&self.subject.run(&changes, None)?, fault, ended, rung))
     }
 
     /// One run of at least this length, in which the failure does not end.
@@ -358,7 +396,7 @@ impl Experiment {
         let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
         let clients = self.subject.nodes.iter().filter(|node| node.client).count() as u64;
         let compared = healthy
-            .map(|healthy| self.standards.compare(outcomes(run), healthy, clients, self.length_of(fault), ended));
+            .map(|healthy| self.standards.compare(outcomes(run), &healthy, clients, self.length_of(fault), ended));
         Ok(Loss {
             p99: run.stats.latency.quantile(990),
             is_complete: compared.is_some(),
@@ -370,7 +408,7 @@ impl Experiment {
 
     /// What a run with this failure names as its cause.
     pub(super) fn cause(&self, target: &Target, fault: Fault, loss: &Loss) -> Result<Option<String>> {
-        let scenario = self.subject.read(&self.changes(target, fault, loss.duration))?;
+        let scenario = self.subject.read(&self.changes(target, fault, loss))?;
         let mut run = scenario.run_with_graph(&RunOptions::default());
         scenario.check_causes(&mut run);
         let causes =
@@ -391,27 +429,23 @@ impl Experiment {
         LENGTHS.iter().position(|times| self.lasts.times(*times) >= length).unwrap_or(LENGTHS.len() - 1)
     }
 
-    fn baseline(&self, rung: usize) -> Result<Option<&Outcomes>> {
-        if rung == 0 {
-            return Ok(Some(outcomes(&self.healthy)));
-        }
+    fn baseline(&self, rung: usize) -> Result<Option<Arc<Outcomes>>> {
         let length = self.lasts.times(LENGTHS[rung]);
-        if self.baselines[rung].get().is_none() {
-            let run = self.subject.run(&[Intervention::duration(length)], None)?;
-            let baseline = match run.end {
-                End::Finished if self.standards.collapses(outcomes(&run)) => Baseline::Collapsed,
-                End::Finished => Baseline::Healthy(outcomes(&run).clone()),
-                _ => Baseline::Stopped,
-            };
-            // Another thread may have been faster, with the same result.
-            let _ = self.baselines[rung].set(baseline);
-        }
-        match self.baselines[rung].get() {
-            Some(Baseline::Healthy(outcomes)) => Ok(Some(outcomes)),
-            Some(Baseline::Collapsed) => {
-                Err(self.unhealthy(&format!("within {length} most requests fail or are late")))
+        let baseline = self.baselines.try_run(rung, || -> Result<_> {
+            if rung == 0 {
+                return Ok(Baseline::Healthy(outcomes(&self.healthy).clone().into()));
             }
-            _ => Ok(None),
+            let run = self.subject.run(&[Intervention::duration(length)], None)?;
+            Ok(match run.end {
+                End::Finished if self.standards.collapses(outcomes(&run)) => Baseline::Collapsed,
+                End::Finished => Baseline::Healthy(run.observations.outcomes.into()),
+                _ => Baseline::Stopped,
+            })
+        });
+        match baseline? {
+            Baseline::Healthy(outcomes) => Ok(Some(outcomes)),
+            Baseline::Collapsed => Err(self.unhealthy(&format!("within {length} most requests fail or are late"))),
+            Baseline::Stopped => Ok(None),
         }
     }
 }

@@ -7,6 +7,7 @@ use super::objective;
 use crate::what_if::{Normal, chance, counts, percentile_99};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
+use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
 use faultlab_experiment::{Count, Test};
 use serde::{Deserialize, Serialize};
@@ -51,6 +52,8 @@ pub struct Loss {
     pub(super) retries: u64,
     /// How long the run was.
     pub(super) duration: Span,
+    /// Which of the further seeds it had, or 0 for the file's own.
+    pub(super) sibling: u64,
 }
 
 /// What an endpoint or a queue lost.
@@ -124,6 +127,33 @@ impl Loss {
         let leading = other.leading_part().map(|part| &part.name);
         self.parts.iter_mut().for_each(|part| part.stands_out |= Some(&part.name) == leading);
         self
+    }
+
+    /// The mean shares of one failure under several seeds. All else is of one run, which a reader can replay: the nearest to them
+    /// of those that end as the first does.
+    pub(super) fn mean(mut runs: Vec<Self>) -> Self {
+        let all: u64 = runs.iter().map(|run| run.sample.max(1)).sum();
+        let mean = |share: &dyn Fn(&Self) -> Share| {
+            let sum: u64 = runs.iter().map(|run| u64::from(share(run).as_ppm()) * run.sample.max(1)).sum();
+            Share::from_ppm(sum.div_ceil(all) as u32)
+        };
+        let mut parts: Vec<Part> = Vec::new();
+        for part @ Part { name, .. } in runs.iter().flat_map(|run| &run.parts) {
+            match parts.iter_mut().find(|known| known.name == *name) {
+                Some(known) => known.stands_out |= part.stands_out,
+                None => parts.push(Part {
+                    share: mean(&|run| run.part(name).map_or(Share::NEVER, |it| it.share)),
+                    destroyed: mean(&|run| run.part(name).map_or(Share::NEVER, |it| it.destroyed)),
+                    ..part.clone()
+                }),
+            }
+        }
+        let of_all = mean(&|run| run.of_all);
+        let is_lasting = runs[0].is_lasting();
+        runs.order_by_key(|run| {
+            (run.is_lasting() != is_lasting, run.share() == Share::NEVER, run.of_all.as_ppm().abs_diff(of_all.as_ppm()))
+        });
+        Self { of_all, parts, ..runs.swap_remove(0) }
     }
 
     /// The worse of two in each respect.
@@ -440,6 +470,14 @@ mod tests {
     fn loss(percent: u32, recovers: bool) -> Loss {
         let recovery = recovers.then_some(Span::ZERO);
         Loss { of_all: Share::from_ppm(percent * 10_000), recovery, is_complete: true, ..Loss::default() }
+    }
+
+    #[test]
+    fn the_mean_of_several_seeds_counts_each_request_once_and_shows_a_typical_run() {
+        let runs = [(0, 10), (50, 20), (100, 10)].into_iter().zip(0..);
+        let runs = runs.map(|((percent, sample), sibling)| Loss { sample, sibling, ..loss(percent, true) });
+        let mean = Loss::mean(runs.collect());
+        assert_eq!((mean.of_all, mean.sibling), (Share::from_ppm(500_000), 1));
     }
 
     #[test]

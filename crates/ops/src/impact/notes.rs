@@ -51,6 +51,13 @@ pub(super) fn of(ranking: &Ranking) -> Vec<Text> {
     };
     note(experiment.rarely_asked(FEWEST).map(str::to_owned).collect(), &text);
 
+    let seeds = Some(experiment.seeds()).filter(|seeds| *seeds > 1).map(|seeds| seeds.to_string());
+    note(Vec::from_iter(seeds), &|seeds| {
+        text!(
+            "A failure meets few requests, so each share is the mean of {seeds} seeds. A row's scenario has a typical one."
+        )
+    });
+
     let is_idle = |name: &&str| {
         let service = experiment.healthy.graph().and_then(|graph| graph.service(name));
         service.is_some_and(|service| service.total.requests == 0) && !experiment.subject.says(name, "load")

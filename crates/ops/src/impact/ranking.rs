@@ -3,7 +3,7 @@
 use super::experiment::Experiment;
 use super::{Cure, Fault, Loss, Scope, Target, notes, objective};
 use crate::Result;
-use crate::what_if::{Intervention, applied};
+use crate::changes::{Intervention, applied};
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Share, Span, Text};
@@ -215,7 +215,7 @@ impl Ranking {
     /// If the row is one of another ranking.
     pub fn worst_case(&self, row: &Row) -> Result<Document> {
         let (fault, loss) = row.worst();
-        let changes = self.experiment.changes(&row.target, fault, loss.duration);
+        let changes = self.experiment.changes(&row.target, fault, loss);
         Ok(Document(self.experiment.subject.table(&changes)?))
     }
 
@@ -227,12 +227,12 @@ impl Ranking {
         let experiment = &self.experiment;
         let mut variants = Table::new();
         for (fault, loss) in row.faults() {
-            let changes = experiment.changes(&row.target, fault, loss.duration);
+            let changes = experiment.changes(&row.target, fault, loss);
             variants.insert(fault.name().to_owned(), applied(Table::new(), &changes)?.into());
         }
         let (fault, _) = row.worst();
         for Tried { cure, loss, target, .. } in row.helpful() {
-            let changes = [experiment.changes(target, fault, loss.duration), cure.interventions.clone()].concat();
+            let changes = [experiment.changes(target, fault, loss), cure.interventions.clone()].concat();
             variants.insert(format!("{}, with {}", fault.name(), cure.name), applied(Table::new(), &changes)?.into());
         }
         let mut file = experiment.subject.table(&[Intervention::duration(experiment.healthy.duration)])?;

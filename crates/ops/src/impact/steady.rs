@@ -4,7 +4,8 @@
 //! and no batch job.
 
 use crate::Result;
-use crate::what_if::{Intervention, Key, Subject};
+use crate::changes::{Intervention, Key};
+use crate::what_if::Subject;
 use faultlab_architecture::operations::Release;
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Rate, Share, Span};

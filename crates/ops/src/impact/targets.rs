@@ -1,6 +1,6 @@
 //! What can fail in an architecture, and in which ways.
 
-use crate::what_if::Intervention;
+use crate::changes::Intervention;
 use crate::what_if::Subject;
 use faultlab_architecture::Config;
 use faultlab_core::engine::Span;

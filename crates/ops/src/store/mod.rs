@@ -53,7 +53,7 @@ pub struct Store<'a> {
     /// The command that runs one server.
     pub command: &'a str,
     /// Tells the gate for programs that the user wants this one to start.
-    pub permit: fn(&faultlab_programs::Scenario),
+    pub permit: Box<dyn Fn(&faultlab_programs::Scenario) + Sync + 'a>,
 }
 
 impl Store<'_> {

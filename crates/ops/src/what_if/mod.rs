@@ -1,6 +1,5 @@
 //! What `impact` and `capacity` share: they run a user's scenario many times, each time with other settings.
 
-mod intervention;
 mod normal;
 mod notes;
 mod places;
@@ -8,13 +7,12 @@ mod results;
 mod scaled;
 mod settings;
 
-pub(super) use intervention::{Action, Intervention, Key, TimedFault, as_arguments};
 pub(super) use normal::{Normal, chance, counts, percentile_99};
 pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
 pub(super) use scaled::Scaled;
 pub(super) use settings::all_named;
 
-use crate::changes;
+use crate::changes::{self, Intervention};
 use crate::load::max_events;
 use crate::{Cancellation, Error, Loaded, Result, load_table};
 use faultlab_architecture::{Config, Load};
@@ -99,7 +97,7 @@ impl Subject {
 
     /// The file with these changes.
     pub(super) fn table(&self, changes: &[Intervention]) -> Result<Table> {
-        applied(self.written.clone(), changes)
+        changes::applied(self.written.clone(), changes)
     }
 
     pub(super) fn read(&self, changes: &[Intervention]) -> Result<Box<dyn AnyScenario>> {
@@ -107,7 +105,7 @@ impl Subject {
         if self.cancellation.as_ref().is_some_and(Cancellation::is_cancelled) {
             return Err(Error::Cancelled);
         }
-        let (scenario, _) = load_table(&[self.pattern], &self.name, &self.table(changes)?, &as_arguments(changes))?;
+        let (scenario, _) = load_table(&[self.pattern], &self.name, &self.table(changes)?, changes)?;
         Ok(scenario.with_cancellation(self.cancellation.as_ref()))
     }
 
@@ -118,16 +116,6 @@ impl Subject {
     pub(super) fn run_with_graph(&self, changes: &[Intervention]) -> Result<RunReport> {
         Ok(self.read(changes)?.run_with_graph(&RunOptions::default()))
     }
-}
-
-/// A file with these changes.
-pub(super) fn applied(file: Table, changes: &[Intervention]) -> Result<Table> {
-    let mut file = Value::Table(file);
-    for change @ Intervention { key, value } in changes {
-        changes::set(&mut file, &key.0, value.clone()).map_err(|what| Error::BadChange(format!("{change}: {what}")))?;
-    }
-    let Value::Table(table) = file else { unreachable!("only what is within the table changes") };
-    Ok(table)
 }
 
 /// The settings of a scenario of services. That of another pattern has no service.

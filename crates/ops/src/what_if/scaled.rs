@@ -2,7 +2,8 @@
 //!
 //! A run could show that, but would have to last many minutes. So a short one with all the instances that there may be shows the demand.
 
-use super::{Intervention, Key, Subject};
+use super::Subject;
+use crate::changes::{Intervention, Key};
 use faultlab_architecture::operations::{Scale, ScaleOn};
 use faultlab_architecture::{self as architecture, ScaleProfile};
 use faultlab_core::engine::{Share, Span};

@@ -1,6 +1,7 @@
 //! What the typed settings of a file say, and the changes that give them other values.
 
-use super::{Intervention, Key, Subject};
+use super::Subject;
+use crate::changes::{Intervention, Key};
 use crate::changes::{entries, get};
 use faultlab_architecture::calls::{Call, CallSettings, Pool};
 use faultlab_architecture::{Route, Service, service_in};

@@ -17,7 +17,8 @@ use crate::running::weak::{self, WeakSetting};
 use faultlab_check::{Judged, PROGRESS, PropertyStatus, intern};
 use faultlab_core::engine::{Span, Text, Time};
 use faultlab_core::sim::End;
-use faultlab_experiment::minimal;
+use faultlab_experiment::{Runner, minimal};
+use std::rc::Rc;
 use std::sync::Arc;
 use toml::{Table, Value};
 
@@ -44,7 +45,7 @@ pub(super) fn causes(
             continue;
         }
         original.file.limits.events = if property == PROGRESS.name { AFFORDABLE_EVENTS } else { EVENTS };
-        for cause in (Search { original: &original, report, property }).causes() {
+        for cause in (Search { original: &original, report, property, runner: Runner::default() }).causes() {
             // This cure goes further than an earlier one of the same setting.
             causes.retain(|earlier| earlier.setting != cause.setting);
             causes.push(cause);
@@ -68,6 +69,8 @@ struct Search<'s> {
     original: &'s Cured,
     report: &'s RunReport,
     property: &'static str,
+    /// By the changes of the settings, the duration and the seed.
+    runner: Runner<(Vec<Text>, Span, u64), Rc<RunReport>>,
 }
 
 impl Search<'_> {
@@ -121,7 +124,7 @@ impl Search<'_> {
         let seeds = [self.report.seed, self.report.seed.wrapping_add(1)];
         let is_cure = |config: &Table| {
             let cured = self.with(config).filter(|_| *config != own);
-            cured.is_some_and(|cured| seeds.iter().all(|seed| self.is_cured(&replay(&cured, *seed))))
+            cured.is_some_and(|cured| seeds.iter().all(|seed| self.is_cured(&self.replay(&cured, *seed))))
         };
         let choice = choices.into_iter().find(is_cure)?;
         let with_changed = |keys: &[&String]| {
@@ -164,7 +167,7 @@ impl Search<'_> {
             if !is_sensible(&longer.file, &*longer.settings) {
                 return None;
             }
-            let report = replay(&longer, self.report.seed);
+            let report = self.replay(&longer, self.report.seed);
             if self.is_cured(&report) {
                 let [setting, cure] = [self.report.duration, length].map(|length| format!("duration = \"{length}\""));
                 return Some(self.blame(&longer, setting.into(), "the run ends too early", &cure));
@@ -178,7 +181,7 @@ impl Search<'_> {
 
     /// A setting, with all that never happened and does in a replay with its cure.
     fn blame(&self, cured: &Cured, setting: Text, reason: &'static str, cure: &str) -> WeakSetting {
-        let replay = replay(cured, self.report.seed);
+        let replay = self.replay(cured, self.report.seed);
         let gives_up = absent(self.report).filter(|name| has_happened(&replay, name)).collect();
         let weak = WeakSetting { setting, gives_up, reason, cure: intern(cure), replay: None };
         let violated: Vec<_> = self.report.violations().map(|(name, _)| name).collect();
@@ -187,10 +190,12 @@ impl Search<'_> {
         replay.judged_until = Time::MAX;
         WeakSetting { replay: Some(replay.sentence(&weak, &cure.into(), &violated)), ..weak }
     }
-}
 
-fn replay(scenario: &Cured, seed: u64) -> RunReport {
-    run::run(&scenario.file, &*scenario.settings, &RunOptions { seed: Some(seed), trace: false }, false)
+    fn replay(&self, scenario: &Cured, seed: u64) -> Rc<RunReport> {
+        let options = RunOptions { seed: Some(seed), trace: false };
+        let variant = (scenario.changes(&*self.original.settings), scenario.file.duration, seed);
+        self.runner.run(variant, || run::run(&scenario.file, &*scenario.settings, &options, false).into())
+    }
 }
 
 fn has_happened(report: &RunReport, property: &str) -> bool {

@@ -61,7 +61,7 @@ fn weak_settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &Ru
         let remaining = if can_replay { Replay::of(&original).violations } else { Vec::new() };
         violations.retain(|violation| remaining.contains(violation));
     }
-    let mut replays = Replays::new(&original, report, violations.clone());
+    let replays = Replays::new(&original, report, violations.clone());
     let mut blamed: Vec<Suspect> = Vec::new();
     for violation in violations {
         let suspects = suspects(&original, violation, report);
@@ -75,12 +75,18 @@ fn weak_settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &Ru
     }
     let with_replay = |suspect: &Suspect| {
         let mut weak = suspect.0.clone();
+        let needless = match suspect.1 {
+            Weakness::Tradeoff(tradeoff) if can_replay => bystanders::leave_out(&original, &mut weak, tradeoff),
+            _ => Vec::new(),
+        };
+        let is_needed = |change: &Text| !needless.iter().any(|other| change == other);
         let tried = can_replay.then(|| replays.best_cure(&original, suspect, &blamed)).flatten();
         weak.replay = Some(match tried {
             None => text!("No replay has tried this cure."),
             Some(tried) => {
                 let broken = replays.of(&tried).broken_anew(&violated).join(", ");
-                let changes = |cured: &Cured| Text::join(cured.changes(&**settings), ", ");
+                let changes =
+                    |cured: &Cured| Text::join(cured.changes(&**settings).into_iter().filter(is_needed), ", ");
                 match replays.made_safe(tried.clone(), &violated) {
                     Some(cured) => {
                         if !broken.is_empty() {
@@ -96,10 +102,7 @@ fn weak_settings(file: &Scenario, settings: &Arc<dyn AnyConfigured>, report: &Ru
                 }
             }
         });
-        match suspect.1 {
-            Weakness::Tradeoff(tradeoff) if can_replay => bystanders::left_out(&original, weak, tradeoff),
-            _ => weak,
-        }
+        weak
     };
     blamed.iter().map(with_replay).collect()
 }

@@ -13,13 +13,14 @@ use faultlab_check::intern;
 use faultlab_core::engine::Text;
 use toml::{Table, Value};
 
-pub(super) fn left_out(original: &Cured, weak: WeakSetting, tradeoff: Tradeoff) -> WeakSetting {
+/// Returns the changes that would cure the bystanders.
+pub(super) fn leave_out(original: &Cured, weak: &mut WeakSetting, tradeoff: Tradeoff) -> Vec<String> {
     let config = cured::config(&*original.settings);
     let named = Vec::from_iter(tradeoff.keys.iter().flat_map(|key| weak::values(&config, key)));
     let is_one_setting = named.windows(2).all(|pair| pair[0].path.last() == pair[1].path.last());
     let listed = Vec::from_iter(named.iter().map(Named::to_string)).join(", ");
     if !(2..=MOST_NAMED).contains(&named.len()) || !is_one_setting || weak.setting != listed {
-        return weak;
+        return Vec::new();
     }
     let digest =
         |settings: &dyn AnyConfigured| run::run(&original.file, settings, &RunOptions::default(), false).digest;
@@ -33,20 +34,13 @@ pub(super) fn left_out(original: &Cured, weak: WeakSetting, tradeoff: Tradeoff) 
     });
     // Values that only matter together are all kept.
     if guilty.is_empty() {
-        return weak;
+        return Vec::new();
     }
-    let without = |text: &str| {
-        let cures = bystanders.iter().filter_map(|one| cure_of(one));
-        cures.fold(text.to_owned(), |text, cure| {
-            text.replace(&format!("{cure}, "), "").replace(&format!(", {cure}"), "")
-        })
-    };
-    WeakSetting {
-        setting: Text::join(guilty.iter().map(|one| one.to_string()), ", "),
-        cure: intern(&without(weak.cure)),
-        replay: weak.replay.as_ref().map(|replay| replay.map_values(&without)),
-        ..weak
-    }
+    let needless = Vec::from_iter(bystanders.into_iter().filter_map(cure_of).map(|cure| cure.to_string()));
+    let without = |text: String, cure| text.replace(&format!("{cure}, "), "").replace(&format!(", {cure}"), "");
+    weak.setting = Text::join(guilty.iter().map(|one| one.to_string()), ", ");
+    weak.cure = intern(&needless.iter().fold(weak.cure.to_owned(), without));
+    needless
 }
 
 /// The settings with another value at the end of a path, or without any.

@@ -6,11 +6,11 @@ use super::trial::{self, Replay, Violation};
 use crate::running::configured::AnyConfigured;
 use crate::running::run::RunReport;
 use crate::running::weak::{self, WeakSetting};
-use faultlab_core::engine::ordered::OrderedMap;
 use faultlab_core::engine::{Text, Time};
 use faultlab_core::text;
-use faultlab_experiment::{Count, Test};
+use faultlab_experiment::{Count, Runner, Test};
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// Under so many other seeds the cures of several suspects are compared: the shorter a run is, the more.
@@ -42,16 +42,17 @@ pub(super) struct Replays<'r> {
     /// The run that they repeat, and its settings.
     report: &'r RunReport,
     original: Arc<dyn AnyConfigured>,
-    known: OrderedMap<Key, Replay>,
+    runner: Runner<Key, Rc<Replay>>,
 }
 
 impl<'r> Replays<'r> {
     /// The run itself counts as the first replay.
     pub(super) fn new(original: &Cured, report: &'r RunReport, violations: Vec<Violation>) -> Self {
-        let mut replays = Self { report, original: original.settings.clone(), known: OrderedMap::default() };
+        let replays =
+            Self { report, original: original.settings.clone(), runner: Runner::with_budget(AFFORDABLE_EVENTS) };
         let first =
             Replay { violations, untested: Vec::new(), judged_until: Time::MAX, operations: trial::operations(report) };
-        replays.known.insert(replays.key(original), first);
+        replays.runner.run(replays.key(original), || first.into());
         replays
     }
 
@@ -64,13 +65,13 @@ impl<'r> Replays<'r> {
         }
     }
 
-    pub(super) fn of(&mut self, scenario: &Cured) -> &Replay {
-        self.known.entry(self.key(scenario)).or_insert_with(|| Replay::of(scenario))
+    pub(super) fn of(&self, scenario: &Cured) -> Rc<Replay> {
+        self.runner.run(self.key(scenario), || Replay::of(scenario).into())
     }
 
     /// The suspects on which a violation depends. Unless it goes with all of these, they include those that replays cannot clear.
-    pub(super) fn guilty(&mut self, original: &Cured, suspects: Vec<Suspect>, violation: Violation) -> Vec<Suspect> {
-        let mut examine_all =
+    pub(super) fn guilty(&self, original: &Cured, suspects: Vec<Suspect>, violation: Violation) -> Vec<Suspect> {
+        let examine_all =
             |until| Vec::from_iter(suspects.iter().map(|suspect| self.examine(original, suspect, violation, until)));
         // What the others would do after a later fault is no cause of this violation, unless that has needed all of them.
         let mut evidence = examine_all(violation.1);
@@ -99,7 +100,7 @@ impl<'r> Replays<'r> {
     }
 
     /// The weak setting that still violates a property in a `cured` scenario, perhaps after a later fault.
-    fn next_cause(&mut self, original: &Cured, cured: &Cured, property: &'static str) -> Option<Suspect> {
+    fn next_cause(&self, original: &Cured, cured: &Cured, property: &'static str) -> Option<Suspect> {
         let violation = *self.of(cured).violations.iter().find(|(violated, _)| *violated == property)?;
         let left = remaining(cured, property);
         suspects(original, violation, self.report).into_iter().find_map(|(weak, weakness)| {
@@ -111,7 +112,7 @@ impl<'r> Replays<'r> {
 
     /// Any cure makes a run take another course, in which a violation may be missing by chance. So if one cure also helps under other
     /// seeds, that clears the suspects whose cures help only under this one.
-    fn rule_out_chance(&mut self, original: &Cured, suspects: &[Suspect], evidence: &mut [Evidence], property: &str) {
+    fn rule_out_chance(&self, original: &Cured, suspects: &[Suspect], evidence: &mut [Evidence], property: &str) {
         let guilty = (0..suspects.len()).filter(|place| evidence[*place] == Evidence::Guilty);
         let cures = guilty.filter_map(|place| Some((place, cure(original, &suspects[place], property)?)));
         let helping: Vec<_> = cures.filter(|(_, cured)| !self.of(cured).violates(property)).collect();
@@ -129,8 +130,7 @@ impl<'r> Replays<'r> {
         if helping.len() < 2 {
             return;
         }
-        let seeds =
-            (AFFORDABLE_EVENTS / self.report.stats.events.max(1)).clamp(*OTHER_SEEDS.start(), *OTHER_SEEDS.end());
+        let seeds = self.runner.affords(self.report.stats.events).clamp(*OTHER_SEEDS.start(), *OTHER_SEEDS.end());
         let (lucky, reliable): (Vec<_>, Vec<_>) = helping.into_iter().partition(|(_, cured)| {
             (1..=seeds).any(|step| self.of(&cured.with_seed(cured.file.seed.wrapping_add(step))).violates(property))
         });
@@ -140,7 +140,7 @@ impl<'r> Replays<'r> {
     }
 
     /// The scenario with the cure of a blamed setting, and with those of all blamed settings if that is not enough.
-    pub(super) fn best_cure(&mut self, original: &Cured, suspect: &Suspect, blamed: &[Suspect]) -> Option<Cured> {
+    pub(super) fn best_cure(&self, original: &Cured, suspect: &Suspect, blamed: &[Suspect]) -> Option<Cured> {
         let alone = advised(original, suspect, suspect.0.gives_up[0])?;
         let replay = self.of(&alone);
         let is_enough = !suspect.0.gives_up.iter().any(|property| replay.violates(property));
@@ -148,7 +148,7 @@ impl<'r> Replays<'r> {
     }
 
     /// A cure may bring another weak setting to light. This cures those too, until nothing breaks but what the run had `violated`.
-    pub(super) fn made_safe(&mut self, mut cured: Cured, violated: &[&str]) -> Option<Cured> {
+    pub(super) fn made_safe(&self, mut cured: Cured, violated: &[&str]) -> Option<Cured> {
         while let Some(property) = self.of(&cured).broken_anew(violated).first().copied() {
             cured = remaining(&cured, property).iter().find_map(|suspect| advised(&cured, suspect, property))?;
         }
@@ -156,7 +156,7 @@ impl<'r> Replays<'r> {
     }
 
     /// What other settings cost while nothing goes wrong, if more operations fail with them.
-    pub(super) fn price(&mut self, original: &Cured, cured: &Cured) -> Option<Text> {
+    pub(super) fn price(&self, original: &Cured, cured: &Cured) -> Option<Text> {
         if cured.changes(&*original.settings).len() == cured.outside.len() {
             return None;
         }
@@ -170,7 +170,7 @@ impl<'r> Replays<'r> {
     }
 
     /// Other weak settings are judged by the faults that begin `until` a moment.
-    fn examine(&mut self, original: &Cured, suspect: &Suspect, violation: Violation, until: Time) -> Evidence {
+    fn examine(&self, original: &Cured, suspect: &Suspect, violation: Violation, until: Time) -> Evidence {
         if self.try_cure(original, suspect, violation) == Evidence::Guilty {
             return Evidence::Guilty;
         }
@@ -184,7 +184,7 @@ impl<'r> Replays<'r> {
     }
 
     /// Whether the violation of a scenario goes with a suspect.
-    fn try_cure(&mut self, scenario: &Cured, suspect: &Suspect, (property, time): Violation) -> Evidence {
+    fn try_cure(&self, scenario: &Cured, suspect: &Suspect, (property, time): Violation) -> Evidence {
         let Some(mut cured) = cure(scenario, suspect, property) else { return Evidence::Open };
         // A system that works can need many times the events of one that is stuck.
         let replay = self.of(&cured);
@@ -201,7 +201,7 @@ impl<'r> Replays<'r> {
     }
 
     /// Cures the other weak settings one by one, for as long as the violation stays.
-    fn without_others(&mut self, original: &Cured, suspect: &Suspect, property: &str, until: Time) -> Cured {
+    fn without_others(&self, original: &Cured, suspect: &Suspect, property: &str, until: Time) -> Cured {
         let mut least = original.clone();
         for other in others(original, suspect, property) {
             let Some(cured) = cure(&least, &other, property) else { continue };

@@ -31,9 +31,10 @@ pub(super) fn doubt_waiting(file: &Scenario, settings: &dyn AnyConfigured, seed:
     }
     // The load still ends when the file says.
     let mut longer = Blueprint::of(file, &settings.about(), settings.nodes(), seed);
-    let overtime = file.duration.max(MIN_OVERTIME);
-    longer.duration = file.duration + overtime;
-    let stats = settings.run(&longer, Keep::Nothing, false).stats;
+    longer.duration = file.duration + file.duration.max(MIN_OVERTIME);
+    let Ran { stats, ended, .. } = settings.run(&longer, Keep::Nothing, false);
+    // The limit of events may end it sooner.
+    let overtime = ended.since(ran.ended);
     // Clients that still work off a backlog do not hang.
     let (open, bins) = (stats.open(), stats.series.bins());
     let has_halted = bins[bins.len() * 9 / 10..].iter().all(|bin| bin.latency.count() + bin.failed + bin.unknown == 0);

@@ -11,7 +11,7 @@ use serde::Serialize;
 pub struct Capacity<'a> {
     #[serde(flatten)]
     head: Head,
-    setting: &'a str,
+    setting: String,
     unit: &'static str,
     without_faults: Objective<'a>,
     with_faults: Option<Objective<'a>>,
@@ -84,10 +84,10 @@ struct SeedLimit {
 impl<'a> Limit<'a> {
     fn of(answer: &'a Answer, unit: Unit) -> Self {
         let (result, side) = match answer.edge() {
+            _ if answer.is_unknown() => (Found::Unknown, None),
             Some(edge @ Edge::Between { .. }) => (Found::Limit, edge.side()),
             Some(Edge::Always(_)) => (Found::Always, None),
-            Some(Edge::Never(_)) if !answer.is_unknown() => (Found::Never, None),
-            _ => (Found::Unknown, None),
+            _ => (Found::Never, None),
         };
         let limit = answer.median().map(|(limit, _)| limit);
         let seeds =
@@ -122,7 +122,7 @@ impl<'a> Capacity<'a> {
         };
         Self {
             head: Head::of(&findings.written.title),
-            setting: findings.setting.key.as_deref().unwrap_or("rate"),
+            setting: findings.setting.key().unwrap_or("rate".into()),
             unit: unit.name(),
             without_faults: objective(&findings.healthy),
             with_faults: findings.faulty.as_ref().map(objective),

@@ -173,7 +173,7 @@ impl<'a> FaultCost<'a> {
 struct Tried<'a> {
     cure: &'static str,
     helps: bool,
-    changes: &'a [String],
+    changes: Vec<String>,
     result: Loss<'a>,
     remains: Option<FaultCost<'a>>,
     harm: Option<Harm<'a>>,
@@ -197,7 +197,7 @@ impl<'a> From<&'a impact::Tried> for Tried<'a> {
         Self {
             cure: cure.name,
             helps: *helps,
-            changes: &cure.changes,
+            changes: cure.changes(),
             result: loss.into(),
             remains: remains.as_ref().map(|(fault, loss)| FaultCost::of(*fault, loss)),
             harm: harm.as_ref().map(|impact::Harm { target, fault, before, after, .. }| Harm {

@@ -130,7 +130,7 @@ pub fn causes(findings: &Capacity, answer: &Answer) -> Vec<Text> {
 
 /// The cause of a failing run, if a setting was varied and the load is not to blame.
 fn other_cause<'t>(findings: &Capacity, trial: &'t Trial) -> Option<&'t Cause> {
-    trial.cause_other_than_load().filter(|_| findings.setting.key.is_some())
+    trial.cause_other_than_load().filter(|_| !findings.setting.is_rate())
 }
 
 /// Why the limit may be less certain than its number looks.

@@ -9,7 +9,7 @@ mod versions;
 use super::decline::{Decline, decline};
 use super::experiment::Experiment;
 use super::notes::time_to_fail_probes;
-use super::{Fault, Options, Ranking, Target, experiment_of, rank};
+use super::{Fault, Options, Ranking, Row, Target, experiment_of, rank};
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
 use faultlab_architecture::calls::Pool;
@@ -140,7 +140,9 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     }
     let before = rank(old.scenario().title(), before, has_growth, &[], control)?;
     let after = rank(&comparison.title, after, has_growth, &[], control)?;
-    comparison.is_complete = before.is_complete() && after.is_complete();
+    // Unlike a ranking's own verdict, this one goes by the events too.
+    let rows = [&before, &after].into_iter().flat_map(|it| [&it.rows, &it.events, &it.assumed_places]).flatten();
+    comparison.is_complete = rows.flat_map(Row::losses).all(|loss| loss.is_complete);
     comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
     let versions = Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed };

@@ -19,7 +19,6 @@ pub(super) struct Suspect<'r> {
     pub(super) loss: &'r Loss,
     /// What fails in the new version, and in the old.
     targets: [Vec<&'r Target>; 2],
-    further_seeds: Paired,
 }
 
 impl Suspect<'_> {
@@ -81,60 +80,56 @@ pub(super) fn find<'r>(pair: &Pair<'r>, versions: Versions) -> Vec<Suspect<'r>> 
         let targets = sides.map(|side| side.into_iter().map(|(target, _)| target).collect());
         // A new replica is no better primary.
         let is_comparable = pair.old.first().is_some_and(|old| old.target.index == target.index);
-        let further_seeds = Paired::new(Test::NOTABLE, if is_worse { Change::Worse } else { Change::Better });
-        (is_worse || is_comparable).then_some(Suspect { difference, is_worse, loss, targets, further_seeds })
+        (is_worse || is_comparable).then_some(Suspect { difference, is_worse, loss, targets })
     };
     pair.new[0].faults().filter_map(|(fault, _)| suspect(fault)).collect()
 }
 
 /// The differences that further seeds confirm. Near saturation, chance decides much of a loss.
 pub(super) fn confirmed<'r>(
-    mut suspects: Vec<Suspect<'r>>,
+    suspects: Vec<Suspect<'r>>,
     versions: Versions,
     undecided: &mut Vec<String>,
     control: &mut Control,
 ) -> Result<Vec<Suspect<'r>>> {
     let mut runner = Runner::new(control);
-    for round in 1.. {
-        let mut open = Vec::from_iter(suspects.iter_mut().filter(|suspect| suspect.further_seeds.answer().is_none()));
-        if open.is_empty() {
-            break;
-        }
-        let seed = versions.new.healthy.seed.wrapping_add(round);
+    let suspected = |suspect: &Suspect| if suspect.is_worse { Change::Worse } else { Change::Better };
+    let mut seeds = Vec::from_iter(suspects.iter().map(|suspect| Paired::new(Test::NOTABLE, suspected(suspect))));
+    Paired::decide(&mut seeds, versions.new.healthy.seed, |seed, open| -> Result<_> {
+        let open = || open.iter().map(|index| &suspects[*index]);
         let reseeded = [versions.new.with_seed(seed)?, versions.old.with_seed(seed)?];
         let mut trials: Vec<Trial> = Vec::new();
-        for Suspect { targets, difference, .. } in open.iter().map(|suspect| &**suspect) {
+        for Suspect { targets, difference, .. } in open() {
             for (version, targets) in reseeded.iter().zip(targets) {
                 trials.extend(targets.iter().map(|target| (version, *target, difference.fault)));
             }
         }
         let mut losses = runner.run(&trials)?.into_iter();
-        for suspect in &mut open {
+        let counts = |suspect: &Suspect| {
             let [new, old] = suspect.targets.each_ref().map(|targets| {
                 let own = losses.by_ref().take(targets.len());
                 own.reduce(|worst, loss| Ok(worst?.worst_with(loss?))).transpose()
             });
-            // A version that breaks down by itself under this seed, or whose run is stopped, has lost everything.
-            let (new, old) = match (new, old) {
-                (Ok(Some(new)), Ok(old)) if new.is_complete && old.iter().all(|old| old.is_complete) => {
-                    suspect.counts(&new, &old.map_or_else(nothing, |old| versions.measure(&old, &new)))
+            let old = old.ok().filter(|old| old.iter().all(|old| old.is_complete))?;
+            match new {
+                Ok(new) => {
+                    let new = new.filter(|new| new.is_complete)?;
+                    Some(suspect.counts(&new, &old.map_or_else(nothing, |old| versions.measure(&old, &new))))
                 }
-                (new, old) => [new, old]
-                    .map(|loss| loss.is_ok_and(|loss| loss.is_none_or(|loss| loss.is_complete)))
-                    .map(|has_ended| Count { all: 100, bad: 100 * u64::from(!has_ended) })
-                    .into(),
-            };
-            suspect.further_seeds.add(new, old);
-        }
-    }
-    for Suspect { difference, is_worse, further_seeds, .. } in &suspects {
-        if *is_worse && further_seeds.answer() == Some(Change::Unknown) {
+                // A new version that breaks down by itself under this seed has lost everything.
+                Err(_) => Some((Count { all: 100, bad: 100 }, Count { all: 100, bad: 0 })),
+            }
+        };
+        Ok(open().map(counts).collect())
+    })?;
+    for (Suspect { difference, is_worse, .. }, paired) in suspects.iter().zip(&seeds) {
+        if *is_worse && paired.answer() == Change::Unknown {
             let happening = difference.target.happening(difference.fault);
-            undecided.push(format!("More may be lost if {happening}. {}", tried(further_seeds)));
+            undecided.push(format!("More may be lost if {happening}. {}", tried(paired)));
         }
     }
-    suspects.retain(|suspect| matches!(suspect.further_seeds.answer(), Some(Change::Worse | Change::Better)));
-    Ok(suspects)
+    let confirmed = suspects.into_iter().zip(seeds).filter(|(suspect, paired)| paired.answer() == suspected(suspect));
+    Ok(confirmed.map(|(suspect, _)| suspect).collect())
 }
 
 /// The greatest notable difference between two losses, and whether it is for the worse.

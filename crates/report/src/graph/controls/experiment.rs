@@ -5,9 +5,7 @@ use crate::graph::{CallGraph, CallNumbers, Effect, Kind, background, health};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::sim::Stats;
-use faultlab_experiment::{Change, Count, Test, minimal};
-use std::cell::RefCell;
-use std::collections::BTreeMap;
+use faultlab_experiment::{Change, Count, Runner, Test, minimal};
 use std::rc::Rc;
 
 /// The budget. Each fault takes about two runs, so more faults or more events in all are only removed together.
@@ -72,7 +70,7 @@ pub(super) struct Experiment<'g> {
     repeat: Repeat<'g>,
     missed: Missed<'g>,
     /// By the numbers of the faults that each lacks.
-    runs: RefCell<BTreeMap<Vec<usize>, Option<Rc<Run>>>>,
+    runner: Runner<Vec<usize>, Option<Rc<Run>>>,
     /// The faults that are tried one by one.
     faults: Vec<&'g str>,
     actual: Rc<Run>,
@@ -105,28 +103,28 @@ impl<'g> Experiment<'g> {
     fn new(graph: &'g CallGraph, stats: &Stats, repeat: Repeat<'g>, missed: Missed<'g>) -> Option<Self> {
         let all = Vec::from_iter(graph.targets.iter().map(|target| target.fault));
         let run = |(stats, graph)| Rc::new(Run { missed: missed(&stats), stats, graph });
-        let healthy = run((!all.is_empty()).then(|| repeat(&all))??);
-        let actual = run((stats.clone(), graph.clone()));
+        let runner = Runner::with_budget(MAX_EVENTS);
+        let healthy = (!all.is_empty()).then(|| runner.run(all.clone(), || repeat(&all).map(run)))??;
+        let actual = runner.run(Vec::new(), || Some(run((stats.clone(), graph.clone()))))?;
         let mut faults = Vec::from_iter(graph.faults.iter().map(|(words, _)| words.as_str()));
         faults.sort_unstable();
         faults.dedup();
-        if faults.len() > MAX_FAULTS || faults.len() > 2 && stats.events * 2 * faults.len() as u64 > MAX_EVENTS {
+        if faults.len() > MAX_FAULTS || faults.len() > 2 && 2 * faults.len() as u64 > runner.affords(stats.events) {
             faults.clear();
         }
-        let runs = BTreeMap::from([(Vec::new(), Some(actual.clone())), (all, Some(healthy.clone()))]).into();
         let late_after = late_after(stats, &healthy.stats);
-        Some(Self { graph, repeat, missed, runs, faults, actual, healthy, late_after })
+        Some(Self { graph, repeat, missed, runner, faults, actual, healthy, late_after })
     }
 
     /// The run that has only these faults.
     pub(super) fn with(&self, kept: &[&str]) -> Option<Rc<Run>> {
         let faults = self.graph.faults.iter().zip(&self.graph.targets);
         let removed = faults.filter(|((words, _), _)| !kept.contains(&words.as_str())).map(|(_, it)| it.fault);
-        let repeat = |removed: &Vec<usize>| {
-            let (stats, graph) = (self.repeat)(removed)?;
+        let removed = Vec::from_iter(removed);
+        self.runner.run(removed.clone(), || {
+            let (stats, graph) = (self.repeat)(&removed)?;
             Some(Rc::new(Run { missed: (self.missed)(&stats), stats, graph }))
-        };
-        self.runs.borrow_mut().entry(removed.collect()).or_insert_with_key(repeat).clone()
+        })
     }
 
     fn without(&self, fault: &str) -> Option<Rc<Run>> {

@@ -1,5 +1,9 @@
 //! Changes to the settings of a scenario file, written as `KEY=VALUE`.
 
+mod intervention;
+
+pub(crate) use intervention::{Action, Intervention, Key, TimedFault, as_arguments};
+
 use crate::Error;
 use serde::Deserialize as _;
 use toml::de::{DeTable, Deserializer};
@@ -12,29 +16,22 @@ pub fn table_of(text: &str, changes: &[String]) -> Result<Table, Error> {
     let mut file = DeTable::parse(text).map_err(|error| refused(error.message()))?;
     faultlab_scenario::apply_changes(file.get_mut()).map_err(|problem| refused(&problem.message))?;
     let file = Table::deserialize(Deserializer::from(file)).map_err(|error| refused(error.message()))?;
-    applied(file, changes).map_err(Error::BadChange)
+    let parse = |change: &String| change.parse().map_err(|what| Error::BadChange(format!("{change}: {what}")));
+    applied(file, &changes.iter().map(parse).collect::<Result<Vec<_>, _>>()?)
 }
 
-/// The file with these changes, or the first change that cannot be made and the reason.
-pub fn applied(file: Table, changes: &[String]) -> Result<Table, String> {
+/// The file with these changes.
+pub(crate) fn applied(file: Table, changes: &[Intervention]) -> Result<Table, Error> {
     let mut file = Value::Table(file);
-    for change in changes {
-        apply(&mut file, change).map_err(|what| format!("{change}: {what}"))?;
+    for change @ Intervention { key, value } in changes {
+        set(&mut file, &key.0, value.clone()).map_err(|what| Error::BadChange(format!("{change}: {what}")))?;
     }
     let Value::Table(table) = file else { unreachable!("only what is within the table changes") };
     Ok(table)
 }
 
-/// Makes one change. What is no value of TOML is a text.
-fn apply(file: &mut Value, change: &str) -> Result<(), String> {
-    let (key, value) = change.split_once('=').ok_or("there is no =")?;
-    let keys = keys(key).ok_or("there is no name of a setting before the =")?;
-    let parsed = toml::from_str::<Table>(&format!("it = {value}")).ok().and_then(|mut one| one.remove("it"));
-    set(file, &keys, parsed.unwrap_or_else(|| Value::String(value.trim().into())))
-}
-
 /// Gives a setting a value. An empty text removes it.
-pub(crate) fn set(file: &mut Value, keys: &[String], value: Value) -> Result<(), String> {
+fn set(file: &mut Value, keys: &[String], value: Value) -> Result<(), String> {
     let is_removal = value.as_str() == Some("");
     // A variant that has its own value would undo the change.
     let mut is_in_variant = false;

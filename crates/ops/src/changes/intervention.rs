@@ -1,9 +1,10 @@
-//! One thing that an experiment changes in a scenario.
+//! One thing that the user or an experiment changes in a scenario.
 
 use faultlab_core::engine::{Rate, Span};
 use faultlab_scenario::Document;
 use serde::Serialize;
 use std::fmt;
+use std::str::FromStr;
 use toml::{Table, Value};
 
 /// A setting with its new value. It is shown as `--set` takes it, so that the user can repeat every run.
@@ -48,6 +49,11 @@ impl Key {
 impl Intervention {
     pub(crate) fn duration(length: Span) -> Self {
         Key::of(&["duration"]).set(length)
+    }
+
+    pub(crate) fn seed(seed: u64) -> Self {
+        // TOML has no greater numbers.
+        Key::of(&["seed"]).set(seed & i64::MAX as u64)
     }
 
     pub(crate) fn rate(rate: Rate) -> Self {
@@ -113,6 +119,18 @@ impl fmt::Display for Intervention {
     }
 }
 
+/// What is no value of TOML is a text.
+impl FromStr for Intervention {
+    type Err = &'static str;
+
+    fn from_str(change: &str) -> Result<Self, Self::Err> {
+        let (key, value) = change.split_once('=').ok_or("there is no =")?;
+        let key = Key(super::keys(key).ok_or("there is no name of a setting before the =")?);
+        let parsed = toml::from_str::<Table>(&format!("it = {value}")).ok().and_then(|mut one| one.remove("it"));
+        Ok(Self { key, value: parsed.unwrap_or_else(|| value.trim().into()) })
+    }
+}
+
 /// Each as `--set` takes it.
 pub(crate) fn as_arguments(changes: &[Intervention]) -> Vec<String> {
     changes.iter().map(ToString::to_string).collect()
@@ -121,7 +139,6 @@ pub(crate) fn as_arguments(changes: &[Intervention]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::changes;
 
     #[test]
     fn both_written_forms_make_the_same_change() {
@@ -135,11 +152,7 @@ mod tests {
             Intervention::curve(&[(Span::from_millis(1_001), Rate::per_second(5))]),
             Intervention::faults([crash, surge]),
         ] {
-            let mut file = Value::from(changes::table_of("seed = 1", &[]).unwrap());
-            changes::set(&mut file, &change.key.0, change.value.clone()).unwrap();
-            for written in [change.to_string(), change.line()] {
-                assert_eq!(Value::from(changes::table_of("seed = 1", &[written]).unwrap()), file, "{change}");
-            }
+            assert_eq!([change.to_string(), change.line()].map(|it| it.parse()), [Ok(change.clone()), Ok(change)]);
         }
     }
 }
