@@ -28,9 +28,12 @@
 
 // The rest is generated: `TYPES=overwrite cargo test --test browser_types`.
 /**
+ * @typedef {{ from: string, path: Step[], route: string, target: string, to: string }} Arrow
+ * @typedef {'users' | 'service' | 'queue'} BoxKind
  * @typedef {{ budget: string | null, goals: Goal[], settings: Setting[], start: string }} Brief
  * @typedef {{ format_version: number, notes: string[], recovery: Recovery | null, setting: string, title: string, unit: string, version: string, with_faults: Objective | null, without_faults: Objective }} Capacity
  * @typedef {{ most: number, spent: number, unit: string }} Cost
+ * @typedef {{ kind: BoxKind, name: string, path: Step[], routes: Route[], serves_jobs: boolean, serves_users: boolean }} DrawnBox
  * @typedef {{ class: string, property: string, seed: number, seen: string }} Failure
  * @typedef {{ fault: string, result: Loss }} FaultCost
  * @typedef {'limit' | 'always' | 'never' | 'unknown'} Found
@@ -48,12 +51,14 @@
  * @typedef {{ client: boolean, name: string }} Node
  * @typedef {{ causes: string[], caveats: string[], cut_short_at: number | null, fails_first: string[] | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, refused: Refused | null, relief: Relief | null, result: Found, saturates: string | null, seeds: SeedLimit[], warnings: string[] }} Objective
  * @typedef {{ about: string, actual: string, met: boolean, name: string, situation: string, wanted: string }} Outcome
+ * @typedef {{ arrows: Arrow[], boxes: DrawnBox[], defaults: unknown, settings: unknown }} Outline
  * @typedef {{ name: string, queue: boolean, share_ppm: number }} Part
  * @typedef {{ complete: boolean, scenarios: Scenarios, single_points: SinglePoint[], summary: Ranking }} Ranked
  * @typedef {{ events: Row[], fault_ns: number, format_version: number, late_after_ns: number, notes: string[], objective_missed: string | null, peak: number, requests_during_fault: number, resolution_ppm: number, rows: Row[], seed: number, single_points_of_failure: string[], slow: number, title: string, unconfirmed_single_points: string[], version: string, watched_ns: number }} Ranking
  * @typedef {{ cut_short_at: number | null, holds: string | null, interval: number[] | null, limit: number | null, limit_text: string | null, overload: number, overload_ns: number, refused: Refused | null, result: Found, seeds: SeedLimit[] }} Recovery
  * @typedef {{ reason: string, value: number }} Refused
  * @typedef {{ at: number, changes: string[] }} Relief
+ * @typedef {{ path: Step[], target: string }} Route
  * @typedef {{ assumed: string | null, cures: Tried[], faults: Record<string, Loss>, instances: number | null, kind: string, role: string | null, scenario: string | null, target: string, worst: string }} Row
  * @typedef {{ events: string[], rows: string[] }} Scenarios
  * @typedef {{ limit: number | null, seed: number }} SeedLimit
@@ -63,6 +68,7 @@
  * @typedef {{ summary: ShrinkSummary | null, text: string }} Shrunk
  * @typedef {{ hardest_hit: Part[], target: string, unusual_faults: string[] }} SinglePoint
  * @typedef {{ faults: number, operations: number | null, settings: number }} Size
+ * @typedef {string | number} Step
  * @typedef {{ done: number, failure?: Measured | null, planned: number | null }} StepProgress
  * @typedef {{ class: string, done: number, failed: number, seed: number }} SweepProgress
  * @typedef {{ caveat: string | null, changes: string[], cure: string, harm: Harm | null, helps: boolean, manifests: string[], remains: FaultCost | null, result: Loss }} Tried

@@ -66,7 +66,7 @@ pub fn thousands(number: u64) -> String {
 /// A count of things: `1 event`, `2,049 events`.
 pub fn count(number: u64, thing: &str) -> Text {
     let ending = if number == 1 { "" } else { "s" };
-    Text::of(format!("{{0}} {thing}{ending}").into(), vec![thousands(number).into()])
+    Text::of(format!("{{0}} {thing}{ending}").into(), &[thousands(number).into()])
 }
 
 #[cfg(test)]

@@ -3,8 +3,8 @@
 use super::ordered::OrderedSet;
 use std::borrow::Cow;
 use std::cmp::Ordering;
-use std::fmt;
-use std::ops::{Add, AddAssign, Deref};
+use std::fmt::{self, Write as _};
+use std::ops::{Add, AddAssign, Deref, Range};
 use std::sync::Arc;
 
 pub use faultlab_macros::split_format;
@@ -33,22 +33,20 @@ macro_rules! text {
 pub struct Text {
     english: String,
     /// Without one, a translation is looked up by the English.
-    form: Option<Arc<Form>>,
+    form: Option<Form>,
 }
 
+/// Narrators make texts at every step, so values are not copied: they are parts of the English.
+#[derive(Clone)]
 struct Form {
-    /// With `{0}`, `{1}` and so on. That of a list has two, and joins any number of values.
+    /// With `{0}`, `{1}` and so on, each once and in this order. That of a list has two, and joins any number of values.
     template: Cow<'static, str>,
-    values: Vec<Text>,
+    values: Arc<[(Range<usize>, Option<Form>)]>,
 }
 
 impl Text {
     pub fn new(template: &'static str, values: &[Value]) -> Self {
-        let text = |value: &Value| match value {
-            Value::Text(text) => (*text).clone(),
-            Value::Other(other) => other.to_string().into(),
-        };
-        if values.is_empty() { template.into() } else { Self::of(template.into(), values.iter().map(text).collect()) }
+        if values.is_empty() { template.into() } else { Self::write(template.into(), values) }
     }
 
     /// A list, whose separator is translated too.
@@ -56,12 +54,38 @@ impl Text {
         let mut parts = Vec::from_iter(parts.into_iter().map(Into::into));
         match parts.len() {
             0 | 1 => parts.pop().unwrap_or_default(),
-            _ => Self::of(format!("{{0}}{separator}{{1}}").into(), parts),
+            _ => Self::of(["{0}", separator, "{1}"].concat().into(), &parts),
         }
     }
 
-    pub(super) fn of(template: Cow<'static, str>, values: Vec<Self>) -> Self {
-        Self { english: fill(&template, &values), form: Some(Arc::new(Form { template, values })) }
+    pub(super) fn of(template: Cow<'static, str>, values: &[Self]) -> Self {
+        Self::write(template, &Vec::from_iter(values.iter().map(Value::Text)))
+    }
+
+    fn write(template: Cow<'static, str>, values: &[Value]) -> Self {
+        let mut english = String::with_capacity(template.len() + 16 * values.len());
+        let mut rest = &*template;
+        let mut before = "";
+        let write = |value: &Value| {
+            // A list has no further placeholder, and repeats its separator.
+            (before, rest) = split_at_placeholder(rest).unwrap_or((before, rest));
+            english += before;
+            let start = english.len();
+            let form = match value {
+                Value::Text(text) => {
+                    english += text;
+                    text.form.clone()
+                }
+                Value::Other(other) => {
+                    let _ = write!(english, "{other}");
+                    None
+                }
+            };
+            (start..english.len(), form)
+        };
+        let values = values.iter().map(write).collect();
+        english += rest;
+        Self { english, form: Some(Form { template, values }) }
     }
 
     pub fn as_str(&self) -> &str {
@@ -73,20 +97,33 @@ impl Text {
         self.form.as_ref().map_or(&self.english, |form| &form.template)
     }
 
-    pub fn values(&self) -> &[Self] {
-        self.form.as_ref().map_or(&[], |form| &form.values)
+    pub fn values(&self) -> Vec<Self> {
+        let values = self.form.iter().flat_map(|form| &*form.values);
+        values.map(|(range, form)| Self { english: self.english[range.clone()].into(), form: form.clone() }).collect()
     }
 
     /// Changes each innermost value, or the whole text if it has no values.
     pub fn map_values(&self, change: &dyn Fn(&str) -> String) -> Self {
-        match &self.form {
-            Some(form) => Self::of(form.template.clone(), form.values.iter().map(|it| it.map_values(change)).collect()),
-            None => change(self).into(),
-        }
+        let Some(form) = &self.form else { return change(self).into() };
+        Self::of(form.template.clone(), &Vec::from_iter(self.values().iter().map(|value| value.map_values(change))))
     }
 }
 
-/// A template with its values in the places of `{0}`, `{1}` and so on.
+/// What stands before the first placeholder, and what behind it.
+fn split_at_placeholder(template: &str) -> Option<(&str, &str)> {
+    let mut start = None;
+    for (at, byte) in template.bytes().enumerate() {
+        match (byte, start) {
+            (b'{', _) => start = Some(at),
+            (b'}', Some(start)) if at > start + 1 => return Some((&template[..start], &template[at + 1..])),
+            (b'0'..=b'9', _) => {}
+            _ => start = None,
+        }
+    }
+    None
+}
+
+/// A template with its values in the places of `{0}`, `{1}` and so on. A translation may have these in any order.
 pub fn fill(template: &str, values: &[impl AsRef<str>]) -> String {
     if let (Some(separator), [_, _, _, ..]) = (separator_of(template), values) {
         return Vec::from_iter(values.iter().map(AsRef::as_ref)).join(separator);
@@ -94,19 +131,15 @@ pub fn fill(template: &str, values: &[impl AsRef<str>]) -> String {
     let length: usize = values.iter().map(|value| value.as_ref().len()).sum();
     let mut text = String::with_capacity(template.len() + length);
     let mut rest = template;
-    while let Some((before, behind)) = split_at(rest, b'{') {
-        let filled = split_at(behind, b'}')
+    while let Some((before, behind)) = rest.split_once('{') {
+        let filled = behind
+            .split_once('}')
             .and_then(|(number, rest)| Some((values.get(number.parse::<usize>().ok()?)?.as_ref(), rest)));
         let (value, behind) = filled.unwrap_or(("{", behind));
         text.extend([before, value]);
         rest = behind;
     }
     text + rest
-}
-
-/// Narrators fill templates at every step, and on such short texts `split_once` takes several times as long.
-fn split_at(text: &str, mark: u8) -> Option<(&str, &str)> {
-    text.bytes().position(|byte| byte == mark).map(|at| (&text[..at], &text[at + 1..]))
 }
 
 fn separator_of(template: &str) -> Option<&str> {
@@ -125,7 +158,7 @@ pub enum Tree {
 impl From<&Text> for Tree {
     fn from(text: &Text) -> Self {
         let template = Self::Plain(text.template().into());
-        match text.values() {
+        match &text.values()[..] {
             [] => template,
             values => Self::Filled([template].into_iter().chain(values.iter().map(Self::from)).collect()),
         }
@@ -138,7 +171,7 @@ impl From<Tree> for Text {
             Tree::Plain(english) => english.into(),
             Tree::Filled(parts) => {
                 let mut parts = parts.into_iter().map(Self::from);
-                Self::of(String::from(parts.next().unwrap_or_default()).into(), parts.collect())
+                Self::of(String::from(parts.next().unwrap_or_default()).into(), &Vec::from_iter(parts))
             }
         }
     }
@@ -340,8 +373,9 @@ mod tests {
     fn it_keeps_the_templates_of_its_values() {
         let votes = &Text::join([1, 2, 3].map(|node| text!("#{node}")), ", ");
         let text = text!("{} gets {votes}", "#0");
-        assert_eq!((text.template(), text.values()[1].template()), ("{0} gets {1}", "{0}, {1}"));
-        assert_eq!(text.values()[1].values()[2].template(), "#{0}");
+        let list = &text.values()[1];
+        assert_eq!((text.template(), list.template()), ("{0} gets {1}", "{0}, {1}"));
+        assert_eq!(list.values()[2].template(), "#{0}");
         assert_eq!(text.map_values(&|value| value.replace('#', "n")), "n0 gets #1, #2, #3");
     }
 }

@@ -66,10 +66,9 @@ fn without_maven(text: &str) -> String {
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('@') {
         let beyond = after.trim_start_matches(|it: char| it.is_alphanumeric() || "._-".contains(it));
-        // In `user:p@ss@host` the first one is a part of a password.
-        let is_start = before.ends_with([' ', '\t', '\n', '"', '\'', '=', '[', ',']) || before.ends_with("://");
-        let may_begin = beyond.len() < after.len() && is_start;
-        let behind = beyond.strip_prefix('@').filter(|_| may_begin);
+        // In `user:p@ss@host` the first one is a part of a word, and in `user:@pass@host` the second.
+        let may_begin = beyond.len() < after.len() && !before.ends_with(char::is_alphanumeric);
+        let behind = beyond.strip_prefix('@').filter(|behind| may_begin && !behind.starts_with(char::is_alphanumeric));
         result.extend([before, if behind.is_some() { "$" } else { "@" }]);
         rest = behind.unwrap_or(after);
     }
