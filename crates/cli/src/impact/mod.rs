@@ -29,7 +29,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "OLD", conflicts_with = "cures")]
     against: Option<PathBuf>,
 
-    /// How long each fault lasts [default: 10s, or as long as 200 requests take]
+    /// How long each fault lasts [default: 10s, or longer if answers are slow]
     #[arg(long = "for", value_name = "TIME")]
     lasts: Option<Span>,
 

@@ -248,6 +248,9 @@ fn judge_samples(healthy: &mut Answer, faulty: Option<&mut Answer>, situation: &
     let is_saturated = healthy.best_failure().and_then(|trial| trial.report.graph()?.saturated()).is_some();
     for answer in [healthy].into_iter().chain(faulty) {
         let Some(shown) = answer.failing().or(answer.best_failure()) else { continue };
+        // If all rates fail, the one with most requests shows that best.
+        let busiest = answer.0[0].trials.iter().max_by_key(|trial| trial.report.stats.invoked);
+        let shown = busiest.filter(|_| matches!(answer.edge(), Some(Edge::Never(_)))).unwrap_or(shown);
         let (duration, requests) = (shown.report.duration, shown.report.stats.invoked);
         // A queue takes a while to fill, so short runs bear more load than the longer ones without faults have shown.
         let is_short = lengthened.is_some_and(|time| duration < time / 2);

@@ -20,6 +20,10 @@ pub(super) const FEWEST: u64 = 100;
 /// How often a search in which all values fail halves the gaps between them.
 const HALVINGS: usize = 4;
 
+/// The budget for rates above one that fails: the events of a run, and how many times higher they may be.
+const MAX_EVENTS_ABOVE: u64 = 200_000;
+const MAX_FACTOR_ABOVE: u64 = 1_000;
+
 /// For the sake of redeliveries, a recovery is watched at most so many times as long.
 const MOST_FOR_REDELIVERY: u64 = 10;
 
@@ -126,6 +130,9 @@ fn search(seed: u64, &Question { start, guess, step, side, attempt }: &Question)
         guess.filter(|guess| probe(start) == Ok(true) && probe(search::rounded(start.midpoint(*guess))) == Ok(true));
     found.edge =
         guess.and_then(|guess| search::edge(guess, 8, side, probe)).or_else(|| search::edge(start, step, side, probe));
+    if side == Some(Side::Below) && matches!(found.edge, Some(Edge::Never(_))) {
+        found.edge = found.look_above(start, attempt).or(found.edge);
+    }
     if side.is_none() && matches!(found.edge, Some(Edge::Never(_))) {
         found.edge = found.look_between(start, attempt).or(found.edge);
         // The values that work have a second edge, which the reader needs as exactly.
@@ -154,6 +161,21 @@ impl Search {
         }
         self.trials.push(Trial { value, report, relief: None, holds });
         Ok(holds)
+    }
+
+    /// A load may also be too low, as for a cache whose answers expire unused. This doubles it until the system is overloaded.
+    fn look_above(&mut self, start: u64, attempt: Try) -> Option<Edge> {
+        let mut rate = start;
+        loop {
+            let run = &self.trial_at(rate)?.report;
+            if backlog(run).is_some() || run.stats.events > MAX_EVENTS_ABOVE || rate / start.max(1) > MAX_FACTOR_ABOVE {
+                return None;
+            }
+            rate = search::rounded(rate * 2).max(rate + 1);
+            if self.probe(rate, attempt).ok()? {
+                return search::edge(rate, 100, Some(Side::Below), &mut |rate| self.probe(rate, attempt));
+            }
+        }
     }
 
     /// Too few instances fail, and too many may exhaust a database. Doubling can jump over all values between, so this halves the gaps

@@ -3,6 +3,7 @@
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
 use super::loss::{Loss, Standards};
+use super::sample::{self, LONGEST, Sample, Sampling, USUAL};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
@@ -12,21 +13,11 @@ use crate::{Error, Result};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
-use faultlab_experiment::{Count, Paired, Runner};
+use faultlab_experiment::{Count, Runner};
 use faultlab_report::graph::{Effect, Service};
 use faultlab_scenario::{RunOptions, RunReport};
 use std::sync::Arc;
 use toml::{Table, Value};
-
-/// How long a fault lasts, unless fewer requests than [`FEWEST`] would arrive meanwhile, or a request takes nearly as long.
-const USUAL: Span = Span::from_secs(10);
-const FEWEST: u64 = 200;
-
-/// A fault that meets fewer requests is repeated under further seeds, until these add up to so many.
-const SAMPLE: u64 = 50;
-
-/// The longest fault. Faults and their aftermath must fit into one run.
-const LONGEST: Span = Span::from_secs(24 * 3_600);
 
 /// For how many lengths of the fault a system is watched that does not recover at once.
 const WATCHED: u64 = 6;
@@ -49,19 +40,20 @@ pub(super) struct Experiment {
     /// How it differs from the file, where the reader would not expect that.
     pub(super) notes: Vec<String>,
     pub(super) lasts: Span,
+    /// Under how many seeds each failure runs.
+    pub(super) seeds: u64,
     pub(super) options: Options,
+    /// As long as two faults under each seed.
     pub(super) healthy: RunReport,
     pub(super) standards: Standards,
     /// The queues whose consumers have no time to spare even without a fault.
     pub(super) strained: Vec<String>,
     /// The file with its `[expect]`.
     pub(super) objective: Table,
-    /// The healthy runs, by the index of their length.
+    /// The healthy samples, by the index of their length.
     baselines: Runner<usize, Baseline>,
     /// The runs with a failure, by its name and their changes.
     losses: Runner<Vec<String>, Loss>,
-    /// The same system under the further seeds that complete a small sample.
-    siblings: Runner<u64, Arc<Self>>,
 }
 
 /// A run without a fault.
@@ -75,25 +67,16 @@ enum Baseline {
 
 impl Experiment {
     pub(super) fn new(file: &Subject, options: &Options) -> Result<Self> {
-        let mut lasts = options.lasts.unwrap_or(USUAL);
-        check(lasts, options)?;
-        let Steady { subject, peak, notes } = Steady::of(file, lasts)?;
-        let run = |lasts: Span| -> Result<_> {
-            let healthy = subject.run_with_graph(&[Intervention::duration(lasts.times(2))])?;
-            Ok((Standards::of(&file.written, outcomes(&healthy)), healthy))
-        };
-        let (mut standards, mut healthy) = run(lasts)?;
+        let mut sampling = Sampling { lasts: options.lasts.unwrap_or(USUAL), seeds: 1 };
+        check(sampling.lasts, options)?;
+        let Steady { subject, peak, notes } = Steady::of(file, sampling.lasts)?;
+        let run = |sampling: Sampling| subject.run_with_graph(&[Intervention::duration(sampling.healthy())]);
+        let mut healthy = run(sampling)?;
         // Each longer run may show slower answers, or the first requests at all.
-        for _ in (0..3).filter(|_| options.lasts.is_none()) {
-            let for_requests = FEWEST.div_ceil((healthy.stats.invoked / 2).max(1));
-            let is_silent = healthy.stats.ok == 0 && healthy.stats.open() == healthy.stats.invoked;
-            let for_answers = if is_silent { 4 } else { standards.slowest().as_nanos().div_ceil(lasts.as_nanos()) };
-            let factor = for_requests.max(for_answers);
-            if factor == 1 || healthy.end != End::Finished || lasts > USUAL && for_requests == 2 {
-                break;
-            }
-            lasts = lasts.times(factor).min(LONGEST);
-            (standards, healthy) = run(lasts)?;
+        for _ in 0..5 {
+            let standards = Standards::of(&file.written, outcomes(&healthy));
+            let Some(refined) = sampling.refined(&healthy, &standards, options.lasts.is_some()) else { break };
+            (sampling, healthy) = (refined, run(refined)?);
         }
         if healthy.end == End::EventLimit {
             let message = format!("{}: even a run without faults reaches its limit of events", subject.name);
@@ -103,15 +86,16 @@ impl Experiment {
             ));
         }
         let has_queues = !outcomes(&healthy).queues.is_empty();
-        let strained = if has_queues { strained_queues(&subject, lasts.times(8))? } else { Vec::new() };
-        Ok(Self { peak, notes, strained, ..Self::of_run(subject, healthy, &file.written, options) })
+        let strained = if has_queues { strained_queues(&subject, healthy.duration.times(4))? } else { Vec::new() };
+        Ok(Self { peak, notes, strained, ..Self::of_run(subject, healthy, sampling.seeds, &file.written, options) })
     }
 
     /// The same for the system with a cure. An answer is late no later than here.
     pub(super) fn with(&self, changes: &[Intervention]) -> Result<Self> {
         let subject = self.subject.with(changes)?;
         let healthy = subject.run(&[Intervention::duration(self.healthy.duration)], None)?;
-        let mut changed = Self { peak: self.peak, ..Self::of_run(subject, healthy, &self.objective, &self.options) };
+        let mut changed =
+            Self { peak: self.peak, ..Self::of_run(subject, healthy, self.seeds, &self.objective, &self.options) };
         changed.standards.tighten(&self.standards, &str::to_owned);
         Ok(changed)
     }
@@ -121,36 +105,20 @@ impl Experiment {
         self.with(&[Intervention::seed(seed)])
     }
 
-    /// Under how many seeds each failure runs.
-    pub(super) fn seeds(&self) -> u64 {
-        SAMPLE.div_ceil((self.healthy.stats.invoked / 2).max(1)).min(Paired::MAX_SEEDS as u64)
-    }
-
-    /// Comparisons count up from the file's seed, and their samples must not overlap.
-    fn sibling_seed(&self, number: u64) -> u64 {
-        self.healthy.seed.wrapping_add(number << 32)
-    }
-
-    fn sibling(&self, number: u64) -> Result<Arc<Self>> {
-        let sibling = || Ok(Self { standards: self.standards.clone(), ..self.with_seed(self.sibling_seed(number))? });
-        self.siblings.try_run(number, || sibling().map(Arc::new))
-    }
-
-    /// For faults that are half as long as this healthy run.
-    fn of_run(subject: Subject, healthy: RunReport, objective: &Table, options: &Options) -> Self {
+    fn of_run(subject: Subject, healthy: RunReport, seeds: u64, objective: &Table, options: &Options) -> Self {
         Self {
             subject,
             peak: None,
             notes: Vec::new(),
             strained: Vec::new(),
-            lasts: healthy.duration / 2,
+            lasts: healthy.duration / (2 * seeds),
+            seeds,
             options: options.clone(),
             standards: Standards::of(objective, outcomes(&healthy)),
             healthy,
             objective: objective.clone(),
             baselines: Runner::default(),
             losses: Runner::default(),
-            siblings: Runner::default(),
         }
     }
 
@@ -162,8 +130,8 @@ impl Experiment {
     /// A run that is also long enough for the objective, which may hang on one request in a thousand. If that does not come to its
     /// end, it is a shorter one.
     pub(super) fn long_run(&self) -> Arc<Outcomes> {
-        let times = objective::requests_needed(&self.objective) / self.healthy.stats.invoked.max(FEWEST);
-        let length = self.healthy.duration.times(times).max(self.begins() + self.lasts + self.watched());
+        let times = objective::requests_needed(&self.objective) / self.healthy.stats.invoked.max(sample::REQUESTS);
+        let length = self.lasts.times(2 * times).max(self.begins() + self.lasts + self.watched());
         let longest = self.baseline(self.rung(length)).ok().flatten();
         longest.or_else(|| self.watched_baseline().ok()?).unwrap_or_else(|| outcomes(&self.healthy).clone().into())
     }
@@ -264,7 +232,7 @@ impl Experiment {
     }
 
     fn has_backlog_for_long(&self) -> Result<bool> {
-        let run = self.subject.run(&[Intervention::duration(self.lasts.max(USUAL).times(8))], None)?;
+        let run = self.subject.run(&[Intervention::duration((self.healthy.duration / 2).max(USUAL).times(8))], None)?;
         Ok(backlog(&run).is_some())
     }
 
@@ -289,7 +257,8 @@ impl Experiment {
     /// The changes that make the file the run in which a failure has this loss.
     pub(super) fn changes(&self, target: &Target, fault: Fault, loss: &Loss) -> Vec<Intervention> {
         let mut changes = self.changes_for(target, fault, self.length_of(fault), loss.duration);
-        changes.extend((loss.sibling > 0).then(|| Intervention::seed(self.sibling_seed(loss.sibling))));
+        changes
+            .extend((loss.worst_run > 0).then(|| Intervention::seed(sample::seed(self.healthy.seed, loss.worst_run))));
         changes
     }
 
@@ -329,19 +298,8 @@ impl Experiment {
         names.any(|name| self.subject.failover(name).is_some() && keeps(name))
     }
 
-    /// What a failure costs. A further seed does not count if the system breaks down under it by itself.
+    /// Runs a failure. Most systems recover at once, so only the others are watched for long.
     pub(super) fn run(&self, target: &Target, fault: Fault) -> Result<Loss> {
-        let own = self.watch(target, fault)?;
-        let further = (1..self.seeds()).filter(|_| own.is_complete).filter_map(|sibling| {
-            let loss = self.sibling(sibling).ok()?.watch(target, fault).ok()?;
-            loss.is_complete.then_some(Loss { sibling, ..loss })
-        });
-        let all = Vec::from_iter([own.clone()].into_iter().chain(further));
-        Ok(Loss { guessed: guesses::of(self, target, fault), ..Loss::mean(all) })
-    }
-
-    /// Runs a failure under one seed. Most systems recover at once, so only the others are watched for long.
-    fn watch(&self, target: &Target, fault: Fault) -> Result<Loss> {
         let away = match fault {
             Fault::Crash => target.services.iter().map(|service| service.startup).fold(self.lasts, Span::max),
             Fault::Rollout => target.rollout,
@@ -374,35 +332,46 @@ impl Experiment {
         }
     }
 
-    /// One run of a failure that has ended at this moment.
+    /// The runs of a failure that has ended at this moment.
     fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
         let length = self.lasts.times(LENGTHS[rung]);
         let changes = self.changes_for(target, fault, self.length_of(fault), length);
         let variant = [vec![fault.name().to_owned()], as_arguments(&changes)].concat();
-        self.losses.try_run(variant, || self.loss(&self.subject.run(&changes, None)?, fault, ended, rung))
+        let loss = self.losses.try_run(variant, || self.loss(&self.sample(&changes)?, fault, ended, rung))?;
+        Ok(Loss { guessed: guesses::of(self, target, fault), ..loss })
     }
 
-    /// One run of at least this length, in which the failure does not end.
+    /// The same for at least this length, where the failure does not end. The run is the worst of the sample.
     pub(super) fn run_to_the_end(&self, target: &Target, fault: Fault, length: Span) -> Result<(RunReport, Loss)> {
         let rung = self.rung(length);
         let length = self.lasts.times(LENGTHS[rung]);
-        let run = self.subject.run(&self.changes_for(target, fault, length, length), None)?;
+        let sample = self.sample(&self.changes_for(target, fault, length, length))?;
         // Only its shares have a meaning, and it has nothing to recover from.
-        let loss = Loss { recovery: Some(Span::ZERO), ..self.loss(&run, fault, self.begins() + self.lasts, rung)? };
-        Ok((run, loss))
+        let loss = Loss { recovery: Some(Span::ZERO), ..self.loss(&sample, fault, self.begins() + self.lasts, rung)? };
+        Ok((sample.worst.0, loss))
     }
 
-    fn loss(&self, run: &RunReport, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
-        let healthy = self.baseline(rung)?.filter(|_| run.end == End::Finished);
-        let clients = self.subject.nodes.iter().filter(|node| node.client).count() as u64;
-        let compared = healthy
-            .map(|healthy| self.standards.compare(outcomes(run), &healthy, clients, self.length_of(fault), ended));
+    fn sample(&self, changes: &[Intervention]) -> Result<Sample> {
+        Ok(Sample::of(&*self.subject.read(changes)?, self.seeds, &self.standards))
+    }
+
+    fn loss(&self, sample: &Sample, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
+        let healthy = self.baseline(rung)?.filter(|_| sample.is_complete());
+        let clients = self.subject.nodes.iter().filter(|node| node.client).count() as u64 * self.seeds;
+        let compare = |healthy: &Outcomes| {
+            self.standards.compare(&sample.outcomes, healthy, clients, self.length_of(fault), ended)
+        };
+        let loss = healthy.as_deref().map(compare).unwrap_or_default();
         Ok(Loss {
-            p99: run.stats.latency.quantile(990),
-            is_complete: compared.is_some(),
-            retries: run.stats.note("retries"),
+            lost: loss.lost.div_ceil(self.seeds),
+            late: loss.late / self.seeds,
+            lost_of_sample: loss.lost,
+            p99: sample.latency.quantile(990),
+            is_complete: healthy.is_some(),
+            retries: sample.retries,
             duration: self.lasts.times(LENGTHS[rung]),
-            ..compared.unwrap_or_default()
+            worst_run: sample.worst.1,
+            ..loss
         })
     }
 
@@ -432,14 +401,14 @@ impl Experiment {
     fn baseline(&self, rung: usize) -> Result<Option<Arc<Outcomes>>> {
         let length = self.lasts.times(LENGTHS[rung]);
         let baseline = self.baselines.try_run(rung, || -> Result<_> {
-            if rung == 0 {
+            if length == self.healthy.duration && self.seeds == 1 {
                 return Ok(Baseline::Healthy(outcomes(&self.healthy).clone().into()));
             }
-            let run = self.subject.run(&[Intervention::duration(length)], None)?;
-            Ok(match run.end {
-                End::Finished if self.standards.collapses(outcomes(&run)) => Baseline::Collapsed,
-                End::Finished => Baseline::Healthy(run.observations.outcomes.into()),
-                _ => Baseline::Stopped,
+            let sample = self.sample(&[Intervention::duration(length)])?;
+            Ok(match sample.is_complete() {
+                true if self.standards.collapses(&sample.outcomes) => Baseline::Collapsed,
+                true => Baseline::Healthy(sample.outcomes.into()),
+                false => Baseline::Stopped,
             })
         });
         match baseline? {

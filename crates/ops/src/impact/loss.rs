@@ -7,7 +7,6 @@ use super::objective;
 use crate::what_if::{Normal, chance, counts, percentile_99};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
-use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::{Share, Span};
 use faultlab_experiment::{Count, Test};
 use serde::{Deserialize, Serialize};
@@ -26,7 +25,7 @@ const TIMES_USUAL: u64 = 5;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Loss {
-    /// The requests that it made fail, hang or come late, in the whole run.
+    /// The requests that it made fail, hang or come late, in a whole run. Of several runs it is the mean, rounded up.
     pub lost: u64,
     /// Those of them that got their answer late.
     pub late: u64,
@@ -52,8 +51,10 @@ pub struct Loss {
     pub(super) retries: u64,
     /// How long the run was.
     pub(super) duration: Span,
-    /// Which of the further seeds it had, or 0 for the file's own.
-    pub(super) sibling: u64,
+    /// Which run of the sample lost most.
+    pub(super) worst_run: u64,
+    /// The requests that all these runs lost together.
+    pub(super) lost_of_sample: u64,
 }
 
 /// What an endpoint or a queue lost.
@@ -129,33 +130,6 @@ impl Loss {
         self
     }
 
-    /// The mean shares of one failure under several seeds. All else is of one run, which a reader can replay: the nearest to them
-    /// of those that end as the first does.
-    pub(super) fn mean(mut runs: Vec<Self>) -> Self {
-        let all: u64 = runs.iter().map(|run| run.sample.max(1)).sum();
-        let mean = |share: &dyn Fn(&Self) -> Share| {
-            let sum: u64 = runs.iter().map(|run| u64::from(share(run).as_ppm()) * run.sample.max(1)).sum();
-            Share::from_ppm(sum.div_ceil(all) as u32)
-        };
-        let mut parts: Vec<Part> = Vec::new();
-        for part @ Part { name, .. } in runs.iter().flat_map(|run| &run.parts) {
-            match parts.iter_mut().find(|known| known.name == *name) {
-                Some(known) => known.stands_out |= part.stands_out,
-                None => parts.push(Part {
-                    share: mean(&|run| run.part(name).map_or(Share::NEVER, |it| it.share)),
-                    destroyed: mean(&|run| run.part(name).map_or(Share::NEVER, |it| it.destroyed)),
-                    ..part.clone()
-                }),
-            }
-        }
-        let of_all = mean(&|run| run.of_all);
-        let is_lasting = runs[0].is_lasting();
-        runs.order_by_key(|run| {
-            (run.is_lasting() != is_lasting, run.share() == Share::NEVER, run.of_all.as_ppm().abs_diff(of_all.as_ppm()))
-        });
-        Self { of_all, parts, ..runs.swap_remove(0) }
-    }
-
     /// The worse of two in each respect.
     pub(super) fn worst_with(mut self, other: Self) -> Self {
         for part in other.parts {
@@ -167,6 +141,7 @@ impl Loss {
         }
         Self {
             lost: self.lost.max(other.lost),
+            lost_of_sample: self.lost_of_sample.max(other.lost_of_sample),
             of_all: self.of_all.max(other.of_all),
             recovery: self.recovery.zip(other.recovery).map(|(own, other)| own.max(other)),
             is_complete: self.is_complete && other.is_complete,
@@ -183,14 +158,18 @@ impl Loss {
     /// Whether it lasts three seconds longer than the other, and loses a fifth more requests. Their shares may both be 100 %.
     pub fn is_longer_outage_than(&self, other: &Self) -> bool {
         // The two may have different loads.
-        let other_lost = other.lost * self.sample / other.sample.max(1);
+        let other_lost = other.lost_of_sample * self.sample / other.sample.max(1);
         let is_longer = self.recovery.zip(other.recovery).is_some_and(|(own, other)| own > other + Span::from_secs(3));
-        is_longer && self.lost > other_lost + (other_lost / 5).max(10)
+        is_longer && self.lost_of_sample > other_lost + (other_lost / 5).max(10)
     }
 
     /// Whether it lasts, and by how much its outage is deeper or longer than the other, in parts per million.
     pub(super) fn excess_over(&self, other: &Self) -> (bool, u32) {
-        let longer = if self.is_longer_outage_than(other) { self.lost.saturating_sub(other.lost) } else { 0 };
+        let longer = if self.is_longer_outage_than(other) {
+            self.lost_of_sample.saturating_sub(other.lost_of_sample)
+        } else {
+            0
+        };
         let deeper = self.share().as_ppm().saturating_sub(other.share().as_ppm());
         (self.is_lasting(), deeper.max(share(longer, self.sample).as_ppm()))
     }
@@ -473,14 +452,6 @@ mod tests {
     }
 
     #[test]
-    fn the_mean_of_several_seeds_counts_each_request_once_and_shows_a_typical_run() {
-        let runs = [(0, 10), (50, 20), (100, 10)].into_iter().zip(0..);
-        let runs = runs.map(|((percent, sample), sibling)| Loss { sample, sibling, ..loss(percent, true) });
-        let mean = Loss::mean(runs.collect());
-        assert_eq!((mean.of_all, mean.sibling), (Share::from_ppm(500_000), 1));
-    }
-
-    #[test]
     fn a_cure_helps_if_it_brings_recovery_or_saves_a_fifth() {
         assert!(loss(80, true).is_better_than(&loss(100, true)));
         assert!(!loss(81, true).is_better_than(&loss(100, true)));
@@ -488,7 +459,7 @@ mod tests {
         assert!(!loss(1, false).is_better_than(&loss(100, true)));
         assert!(!loss(0, true).is_better_than(&loss(0, true)));
         let outage = |seconds: u64| Loss {
-            lost: seconds * 100,
+            lost_of_sample: seconds * 100,
             sample: 1_000,
             recovery: Some(Span::from_secs(seconds - 10)),
             ..loss(100, true)

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `targets`, `events` | what can fail, and how |
 //! | `steady` | the system in which they fail |
-//! | `experiment`, `loss`, `objective` | one failure, compared with a healthy run |
+//! | `experiment`, `sample`, `loss`, `objective` | one failure, compared with a healthy run |
 //! | `runner` | many failures, and the trials of cures |
 //! | `parts` | the failures, shared out among several callers |
 //! | `headroom` | failures that overload what they leave |
@@ -26,6 +26,7 @@ mod objective;
 mod parts;
 mod ranking;
 mod runner;
+mod sample;
 mod steady;
 mod targets;
 mod timeouts;
@@ -50,7 +51,7 @@ use std::cmp::Reverse;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Options {
-    /// How long each fault lasts, from 100 ms to 24 h. The default is 10 s, or as long as 200 requests take.
+    /// How long each fault lasts, from 100 ms to 24 h. The default is 10 s, or longer if answers take nearly as long.
     pub lasts: Option<Span>,
     /// How many times slower a slow instance works, from 2 to 1,000. The default is 20.
     pub slow: u32,

@@ -51,10 +51,10 @@ pub(super) fn of(ranking: &Ranking) -> Vec<Text> {
     };
     note(experiment.rarely_asked(FEWEST).map(str::to_owned).collect(), &text);
 
-    let seeds = Some(experiment.seeds()).filter(|seeds| *seeds > 1).map(|seeds| seeds.to_string());
+    let seeds = Some(experiment.seeds).filter(|seeds| *seeds > 1).map(|seeds| seeds.to_string());
     note(Vec::from_iter(seeds), &|seeds| {
         text!(
-            "A failure meets few requests, so each share is the mean of {seeds} seeds. A row's scenario has a typical one."
+            "A failure meets few requests, so each is tried under {seeds} seeds. The scenario of a row has the seed that lost most."
         )
     });
 

@@ -142,7 +142,7 @@ impl Ranking {
             missed: experiment.missed(),
             resolution: lengths.iter().filter_map(|length| experiment.resolution(*length)).max().unwrap_or_default(),
             peak: experiment.peak,
-            requests: experiment.healthy.stats.ok / 2,
+            requests: (experiment.healthy.stats.ok / 2).div_ceil(experiment.seeds),
             rows,
             events,
             notes: Vec::new(),
@@ -235,7 +235,7 @@ impl Ranking {
             let changes = [experiment.changes(target, fault, loss), cure.interventions.clone()].concat();
             variants.insert(format!("{}, with {}", fault.name(), cure.name), applied(Table::new(), &changes)?.into());
         }
-        let mut file = experiment.subject.table(&[Intervention::duration(experiment.healthy.duration)])?;
+        let mut file = experiment.subject.table(&[Intervention::duration(experiment.lasts.times(2))])?;
         let what = match row.losses[..] {
             [(fault, _)] => format!("{} {}", row.target.name, fault.verb()),
             _ => format!("{} fails", row.target.label()),

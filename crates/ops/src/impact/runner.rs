@@ -9,7 +9,7 @@ use super::{
 use crate::{Control, Error, Progress, Result};
 use faultlab_architecture::service_in;
 use faultlab_core::engine::ordered::{OrderedSet, Sorting};
-use faultlab_experiment::Test;
+use faultlab_experiment::{Change, Count, Paired, Test};
 use std::collections::BTreeMap;
 
 /// Against how many failures of other rows a cure is tried, at most.
@@ -140,7 +140,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             if tried.cure.is_harmless() {
                 break;
             }
-            tried.harm = self.harm(system, &row.target, &experiment.behind(&row.target), all)?;
+            tried.harm = self.harm(experiment, system, &row.target, all)?;
             tried.helps = !tried.harm.as_ref().is_some_and(|harm| harm.outweighs(row.worst().1, &tried.loss));
             if tried.helps {
                 break;
@@ -188,7 +188,8 @@ impl<'r, 'c> Runner<'r, 'c> {
     /// The worst that a cure does to other failures. Timeouts and retries do harm where the service that they guard is short of
     /// capacity: in a peak, in its rollout, when all of it is slow or starts again, and when it loses a zone or a machine. A
     /// failover does harm if a caller is cut off together with the primary. And retries can keep down what lies behind the service.
-    fn harm(&mut self, system: &Experiment, own: &Target, behind: &[&str], all: &[Row]) -> Result<Option<Harm>> {
+    fn harm(&mut self, uncured: &Experiment, system: &Experiment, own: &Target, all: &[Row]) -> Result<Option<Harm>> {
+        let behind = uncured.behind(own);
         // A call that chooses among several services has one timeout for all.
         let calls = cures::callers(&system.subject, own);
         let alike: Vec<&str> = calls.into_iter().flat_map(|(_, call)| call.targets()).collect();
@@ -215,27 +216,57 @@ impl<'r, 'c> Runner<'r, 'c> {
                     _ => false,
                 };
                 if strains || is_near(target) || is_behind(target) {
-                    neighbours.push((target, fault, before, strains));
+                    neighbours.push((target, fault, before, strains, &row.target));
                 }
             }
         }
         // Zones and machines are much alike, so they are the first to be left out. Then come the failures that can hardly cost more.
-        neighbours.order_by_key(|(target, fault, before, strains)| {
+        neighbours.order_by_key(|(target, fault, before, strains, _)| {
             (!strains, target.scope.is_place(), before.of_all >= NEARLY_ALL, *fault == Fault::Errors)
         });
         neighbours.truncate(NEIGHBOURS);
-        let in_system = |(target, fault, before, _)| Some((moved(system, target, fault)?, fault, before));
-        let neighbours: Vec<(Target, Fault, &Loss)> = neighbours.into_iter().filter_map(in_system).collect();
-        let trials: Vec<Trial> = neighbours.iter().map(|(target, fault, _)| (system, target, *fault)).collect();
+        let in_system = |(target, fault, before, _, was)| Some((moved(system, target, fault)?, fault, before, was));
+        let neighbours: Vec<(Target, Fault, &Loss, &Target)> = neighbours.into_iter().filter_map(in_system).collect();
+        let trials: Vec<Trial> = neighbours.iter().map(|(target, fault, ..)| (system, target, *fault)).collect();
         let losses = self.run(&trials)?;
-        let harm = |((target, fault, before), after): ((Target, Fault, &Loss), Result<Loss>)| {
-            let after = after
-                .ok()
-                .filter(|after| after.is_notably_worse_than(before) || after.is_longer_outage_than(before))?;
-            Some(Harm { target, fault, before: before.clone(), after })
-        };
-        Ok(neighbours.into_iter().zip(losses).filter_map(harm).max_by_key(Harm::size))
+        let mut harms = Vec::new();
+        for ((target, fault, before, was), after) in neighbours.into_iter().zip(losses) {
+            let after = after.ok().filter(|after| is_harm(after, before));
+            harms.extend(after.map(|after| (Harm { target, fault, before: before.clone(), after }, was)));
+        }
+        harms.order_by_key(|(harm, _)| harm.size());
+        while let Some((harm, was)) = harms.pop() {
+            if self.recurs([(system, &harm.target, harm.fault), (uncured, was, harm.fault)])? {
+                return Ok(Some(harm));
+            }
+        }
+        Ok(None)
     }
+
+    /// Whether further seeds do not clear a cure of its harm. Near saturation, chance decides much of a loss.
+    fn recurs(&mut self, trials: [Trial; 2]) -> Result<bool> {
+        let mut paired = [Paired::new(Test::NOTABLE, Change::Worse)];
+        Paired::decide(&mut paired, trials[0].0.healthy.seed, |seed, _| -> Result<_> {
+            let losses = self.each(2, &|side| trials[side].0.with_seed(seed)?.run(trials[side].1, trials[side].2))?;
+            let pair = |after: &Loss, before: &Loss| {
+                let part = after.leading_part().map(|part| &*part.name);
+                match [is_harm(after, before), is_harm(before, after)] {
+                    [false, false] => (after.count_of(part), before.count_of(part)),
+                    // An outage that lasts or is longer has no share.
+                    harms => harms.map(|is_so| Count { all: 100, bad: 100 * u64::from(is_so) }).into(),
+                }
+            };
+            Ok(vec![match &losses[..] {
+                [Ok(after), Ok(before)] if after.is_complete && before.is_complete => Some(pair(after, before)),
+                _ => None,
+            }])
+        })?;
+        Ok(paired[0].answer() != Change::Same)
+    }
+}
+
+fn is_harm(after: &Loss, before: &Loss) -> bool {
+    after.is_notably_worse_than(before) || after.is_longer_outage_than(before)
 }
 
 /// What has become of a target in the system with a cure.

@@ -62,8 +62,8 @@ pub fn correct(patterns: &Catalogue, imported: &Imported, corrections: &File) ->
         services.filter(|name| get(&before, &["config", "services", name]).is_none()).cloned().collect();
     let misfit =
         unknown_call(&before, &after).or_else(|| half_a_time(&before, text)).or_else(|| stale_service(&after, &added));
-    if let Some(Misfit { word, message, help }) = stale_endpoint(&before, &after).or(misfit) {
-        let at = text.find(&word).map_or(0..0, |at| at..at + word.len());
+    if let Some(Misfit { word, from, message, help }) = stale_endpoint(&before, &after).or(misfit) {
+        let at = text[from..].find(&word).map_or(0..0, |at| from + at..from + at + word.len());
         return Err(refused(vec![Problem::new(at, message, help.to_owned())]));
     }
     let kept = policies(imported, &before, &after);
@@ -92,6 +92,8 @@ pub fn correct(patterns: &Catalogue, imported: &Imported, corrections: &File) ->
 struct Misfit {
     /// What shows its place in the file.
     word: String,
+    /// It stands at this byte or later.
+    from: usize,
     message: String,
     help: &'static str,
 }
@@ -103,7 +105,7 @@ fn unknown_call(before: &Table, after: &Table) -> Option<Misfit> {
         let is_known = |name| get(before, &keys.iter().chain([name]).map(String::as_str).collect::<Vec<_>>()).is_some();
         let (name, _) = entries(Some(calls)).find(|(name, _)| !is_known(*name))?;
         let help = "correct a call that the import has found, or write the whole list of `calls`";
-        Some(Misfit { word: name.clone(), message: format!("{caller} has no call of `{name}`"), help })
+        Some(Misfit { word: name.clone(), from: 0, message: format!("{caller} has no call of `{name}`"), help })
     })
 }
 
@@ -116,7 +118,11 @@ fn half_a_time(before: &Table, corrections: &str) -> Option<Misfit> {
     })?;
     let message =
         format!("{name} has a CPU limit, so its `time` is only what needs a core, and the rest is its `wait`");
-    Some(Misfit { word: "time".to_owned(), message, help: "correct both; a `wait` may be \"0s\"" })
+    let mut file = DeTable::parse(corrections).ok()?.into_inner();
+    faultlab_scenario::apply_changes(&mut file).ok()?;
+    let service = file.get("config")?.get_ref().get("services")?.get_ref().get(name.as_str())?.get_ref();
+    let from = service.as_table()?.get_key_value("time")?.0.span().start;
+    Some(Misfit { word: "time".to_owned(), from, message, help: "correct both; a `wait` may be \"0s\"" })
 }
 
 /// Clients would ask such a service, and take their requests away from the real ones.
@@ -124,7 +130,7 @@ fn stale_service(after: &Table, added: &[String]) -> Option<Misfit> {
     let name = added.iter().find(|service| !takes_part(after, service))?;
     let message = format!("no imported file has the service `{name}`, and it neither calls nor is called");
     let help = "if it was renamed or removed, do the same here; a new service needs a call, or a place in `ask`";
-    Some(Misfit { word: name.clone(), message, help })
+    Some(Misfit { word: name.clone(), from: 0, message, help })
 }
 
 /// A correction of an endpoint that has another name now would make a new one, which no request reaches.
@@ -138,7 +144,7 @@ fn stale_endpoint(before: &Table, after: &Table) -> Option<Misfit> {
         let others = if imported.is_empty() { "none".to_owned() } else { imported.join(", ") };
         let message = format!("{service} has no endpoint `{name}`, and nothing asks for it; it has {others}");
         let help = "use the name that the import gives it now; a new endpoint needs a call, or a place in `ask`";
-        Some(Misfit { word: name.clone(), message, help })
+        Some(Misfit { word: name.clone(), from: 0, message, help })
     })
 }
 

@@ -6,6 +6,7 @@ use faultlab_architecture::Config;
 use faultlab_architecture::calls::Balancing;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::sim::names;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// So many places are all tried. Those with the same services can still differ, as in which instance a pool or a retry reaches first.
 const FEW: usize = 6;
@@ -70,14 +71,10 @@ impl Subject {
         self.config.queues.get(name).is_some_and(|queue| queue.replicated)
     }
 
-    /// Whether both have the same instances in the same zones and on the same machines.
-    pub(crate) fn is_placed_like(&self, other: &Self) -> bool {
-        let placement = |subject: &Self| {
-            let Config { zones, machines, services, queues, .. } = &subject.config;
-            let services =
-                services.iter().map(|(name, it)| (name.clone(), it.instances, it.machines.clone(), it.machine));
-            (*zones, *machines, Vec::from_iter(services), Vec::from_iter(queues.keys().cloned()))
-        };
-        placement(self) == placement(other)
+    /// What decides where its instances run, with these names for its services and queues.
+    pub(crate) fn placement(&self, name: &dyn Fn(&str) -> String) -> impl PartialEq + use<> {
+        let Config { zones, machines, services, queues, .. } = &self.config;
+        let services = services.iter().map(|(own, it)| (name(own), (it.instances, it.machines.clone(), it.machine)));
+        (*zones, *machines, BTreeMap::from_iter(services), BTreeSet::from_iter(queues.keys().map(|own| name(own))))
     }
 }

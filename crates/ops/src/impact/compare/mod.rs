@@ -9,7 +9,7 @@ mod versions;
 use super::decline::{Decline, decline};
 use super::experiment::Experiment;
 use super::notes::time_to_fail_probes;
-use super::{Fault, Options, Ranking, Row, Target, experiment_of, rank};
+use super::{Fault, Options, Ranking, Row, Target, experiment_of, rank, sample};
 use crate::what_if::Subject;
 use crate::{Control, Loaded, Result};
 use faultlab_architecture::calls::Pool;
@@ -111,6 +111,9 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
         None => (None, Vec::new()),
     };
     undecided.extend(notes::unexplained_absences(&after.subject, &before.subject, &renamed));
+    if [&after, &before].iter().any(|version| sample::is_too_quiet(&version.healthy)) {
+        undecided.push("So few requests come that a short outage may not show. Compare at a higher rate.".to_owned());
+    }
     let cause = after.healthy.graph().and_then(|graph| graph.causes.first()).map(|cause| format!(" {}", cause.text));
     let declined = declined.or_else(|| newly_strained(&after, &before, &renamed));
     let mut comparison = Comparison {

@@ -31,7 +31,10 @@ pub(super) fn of<'r>(
     }
     // A slow failover is no new danger if there was none before, and the row of the primary shows if there was a quick one.
     pairs.retain(|pair| !pair.old.is_empty() || !pair.new[0].worst().0.is_long_absence());
-    let has_moved = !after.experiment.subject.is_placed_like(&before.experiment.subject);
+    let placement = before.experiment.subject.placement(&str::to_owned);
+    let has_moved = after.experiment.subject.placement(&str::to_owned) != placement;
+    // Services take their machines in the order of the alphabet, which says nothing about the real ones.
+    let is_only_renamed = after.experiment.subject.placement(&|name| old_name(name, renamed)) == placement;
     for scope in [Scope::Zone, Scope::Machine] {
         let [new, old] = [after, before].map(|ranking| {
             let rows = ranking.rows.iter().chain(&ranking.assumed_places);
@@ -55,7 +58,12 @@ pub(super) fn of<'r>(
         }
         // Once instances have moved, the number of a machine says nothing about what it held before.
         match has_moved || new.iter().any(|row| row.target.assumed.is_some()) {
-            true => pairs.push(Pair { is_shifted: has_moved && is_assumed(&new), is_summary: true, new, old }),
+            true => pairs.push(Pair {
+                is_shifted: has_moved && (is_assumed(&new) || is_only_renamed && scope == Scope::Machine),
+                is_summary: true,
+                new,
+                old,
+            }),
             false => pairs.extend(new.into_iter().map(|row| single(row, &before.rows))),
         }
     }
