@@ -236,7 +236,10 @@ impl<'r, 'c> Runner<'r, 'c> {
         }
         harms.order_by_key(|(harm, _)| harm.size());
         while let Some((harm, was)) = harms.pop() {
-            if self.recurs([(system, &harm.target, harm.fault), (uncured, was, harm.fault)])? {
+            // An outage that does not end is too high a price, even if only some seeds have it.
+            if harm.after.is_lasting()
+                || self.recurs([(system, &harm.target, harm.fault), (uncured, was, harm.fault)])?
+            {
                 return Ok(Some(harm));
             }
         }

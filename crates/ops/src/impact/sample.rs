@@ -21,7 +21,7 @@ pub(super) const LONGEST: Span = Span::from_secs(24 * 3_600);
 pub(super) const REQUESTS: u64 = 200;
 
 /// The budget. If a fault meets fewer than [`FEWEST`] requests even so, it must become longer after all.
-const MAX_SEEDS: u64 = 200;
+const MAX_SEEDS: u64 = 100;
 const FEWEST: u64 = 20;
 
 /// How long faults last, and under how many seeds each runs.
@@ -81,6 +81,7 @@ impl Sample {
             (run.end != End::Finished, standards.total(outcomes(run)).bad, dead)
         };
         let first = run(0);
+        let mut greatest = harm(&first);
         let mut sample = Self {
             outcomes: outcomes(&first).clone(),
             latency: first.stats.latency.clone(),
@@ -95,8 +96,9 @@ impl Sample {
             sample.outcomes.add(outcomes(&run));
             sample.latency.add(&run.stats.latency);
             sample.retries += run.stats.note("retries");
-            if harm(&run) > harm(&sample.worst.0) {
-                sample.worst = (run, number);
+            let harm = harm(&run);
+            if harm > greatest {
+                (greatest, sample.worst) = (harm, (run, number));
             }
         }
         sample
