@@ -15,3 +15,13 @@ fn each_complaint_names_the_line_that_says_what_is_expected() {
     let said = format!("{}\n\n{}", annotations.join("\n"), place.read("ci/junit.xml"));
     steady(|| insta::assert_snapshot!("ci", said));
 }
+
+#[test]
+fn the_passes_of_an_earlier_run_do_not_outlast_one_that_finds_no_scenario() {
+    let place = Place::with(&[("all/calm.toml", "title = 'Calm'\npattern = 'echo'\nduration = '1s'\n")]);
+    let run = || place.run(&["run", "all", "--no-files", "--junit", "junit.xml"]);
+    run().exits(code::PASSED);
+    std::fs::remove_file(place.path("all/calm.toml")).unwrap();
+    run().exits(code::BAD_INPUT);
+    assert!(place.read("junit.xml").contains(r#"errors="1""#));
+}

@@ -37,9 +37,9 @@ fn share(result: &Value, target: &str, fault: &str) -> f64 {
 
 #[test]
 fn failures_cost_what_the_graph_implies_and_the_cures_can_be_pasted() {
-    let place = Place::with(&[("s.toml", SHOP)]);
     // At this rate one seed has enough requests, so a replay loses just as many.
-    let result = impact(&place, &["--set", "workload.pace.rate=40/s"]);
+    let place = Place::with(&[("s.toml", &SHOP.replace("20/s", "40/s"))]);
+    let result = impact(&place, &[]);
     assert_eq!(result["single_points_of_failure"], serde_json::json!(["db"]));
     assert!((0.9..=1.0).contains(&share(&result, "db", "crash")), "{result}");
     assert!((0.3..0.7).contains(&share(&result, "web-1", "crash")), "round robin sends it half: {result}");

@@ -173,7 +173,7 @@ fn a_run_folder_has_its_history_and_its_model() {
     place.write(&format!("{run}/history.edn"), WRITE_SKEW);
     place.write(
         &format!("{run}/jepsen.log"),
-        "2024-05-06 10:00:00,001{GMT}\tINFO\t[main] jepsen.cli: {:workload :append}\n",
+        b"2024-05-06 10:00:00,001{GMT}\tINFO\t[main] jepsen.cli: {:workload :append}\nn1 said \xff\x80\n",
     );
     place.write(&format!("{run}/results.edn"), "{:valid? false}\n");
     place.write(&format!("{run}/test.jepsen"), "JEPSEN\0\0\0\u{1}");

@@ -85,3 +85,14 @@ fn a_variant_that_fails_in_its_parts_fails_the_merge() {
         place.read("whole/services/s/variants/bad/sweep/sweep.jsonl")
     );
 }
+
+#[test]
+fn a_journal_that_a_sweep_has_continued_does_not_count_as_edited() {
+    let place = Place::with(&[("calm.toml", QUIET)]);
+    for part in ["1/2", "2/2"] {
+        place.run(&["sweep", "calm.toml", "--seeds", "16", "--part", part]).exits(code::PASSED);
+    }
+    place.run(&["merge", "out/echo/calm"]).exits(code::PASSED);
+    place.run(&["sweep", "calm.toml", "--seeds", "20"]).exits(code::PASSED);
+    place.run(&["merge", "out/echo/calm"]).exits(code::PASSED);
+}
