@@ -41,6 +41,7 @@ struct Rule {
     role: Role,
     certain: bool,
     portless: bool,
+    unless_store: bool,
     name: Pattern,
     either: Pattern,
     publisher: Pattern,
@@ -132,7 +133,8 @@ pub(super) fn facts(Subject { name, image, command, is_built, listens }: Subject
     let known = named(image).or_else(published).or_else(|| named(name));
     let known = known.filter(|it| !it.role.is_store() || !relay.matches(name) && !relay.matches(image));
     let mut facts = Vec::from_iter(known.map(|it| Fact::is(it.role, Rank::Configured, "it is a known product")));
-    for rule in TABLE.rule.iter().filter(|rule| !rule.portless || !listens) {
+    let is_store = known.is_some_and(|product| product.role.is_store());
+    for rule in TABLE.rule.iter().filter(|rule| !(rule.portless && listens || rule.unless_store && is_store)) {
         // `puppeteer-pdf` only has a word of a tool, as a name may.
         let only_has_word = rule.either.with.is_empty() && !rule.either.has.is_empty() && !is(image, &rule.either.has);
         let runs_it = rule.either.matches(image) && !only_has_word

@@ -180,11 +180,12 @@ impl Metrics {
         let mut all = std::mem::take(&mut self.series);
         let has_user = all.iter().any(|series| series.label(&["server"]) == Some("user"));
         let readings = Vec::from_iter(all.iter().map(|series| reading(series, has_user)));
-        // Files with other metrics, services or clusters may have other times, and still add up.
+        // Files with other metrics, callers, services or clusters may have other times, and still add up.
         let mut kinds: OrderedMap<_, Vec<&mut Series>> = OrderedMap::new();
         for (series, reading) in all.iter_mut().zip(&readings) {
             let Some(reading) = reading else { continue };
-            let kind = (series.name.clone(), series.has("le"), reading.end, reading.reporter(), scrapes::site(series));
+            let ends = (&reading.from, reading.reporter());
+            let kind = (series.name.clone(), series.has("le"), reading.end, ends, scrapes::site(series));
             kinds.entry(kind).or_default().push(series);
         }
         self.notes.extend((kinds.into_values().map(periods::average).max() > Some(1)).then_some(PERIODS));
