@@ -6,15 +6,18 @@
 use super::answer::{Answer, Trial};
 use super::question::{Detail, objective};
 use super::search::rounded;
-use super::setting::{self, Setting, Unit};
-use crate::changes::{Intervention, Key, as_arguments, get, merged};
+use super::setting::{self, Setting};
+use crate::changes::{Intervention, Key, as_arguments};
 use crate::what_if::Subject;
-use faultlab_architecture::service_in;
+use faultlab_architecture::brief::Brief;
+use faultlab_architecture::calls::{CallSettings, Limit, Pool};
+use faultlab_architecture::mesh::Mesh;
+use faultlab_architecture::{Connections, Cores, Memory, service_in};
 use faultlab_core::engine::{Bytes, Share};
 use faultlab_core::sim::End;
 use faultlab_experiment::minimal;
 use faultlab_report::graph::{CallGraph, Kind, Numbers, Service};
-use toml::{Table, Value};
+use serde::Serialize;
 
 /// By how many percent a relief must raise the limit of the rate. Nearer to the limit, any change may pass by chance.
 const GAIN: u64 = 20;
@@ -115,11 +118,11 @@ fn scarcest(subject: &Subject, trial: &Trial, is_open: &dyn Fn(&Resource) -> boo
 /// The resources of a service, each with the share of it that a run used. A lack of the first ones also uses up the later ones.
 fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Share, Resource)> {
     let Service { name, total, .. } = service;
-    let file = &subject.complete;
-    let own = |setting: &str| {
-        let value = get(file, &["config", "services", name, setting]).and_then(|value| twice(setting, value));
-        Vec::from_iter(value.map(|value| Key::service(name, &[setting]).set(value)))
-    };
+    let own = subject.service(name);
+    let key = |setting| Key::service(name, &[setting]);
+    let cores = double(key("cores"), own.and_then(|it| it.cores));
+    let cpu_limit = double(key("cpu_limit"), own.and_then(|it| it.cpu_limit));
+    let workers = double(key("workers"), own.map(|it| it.workers));
     let used_up_if = |is_so: bool| Share::from_ppm(u32::from(is_so) * 1_000_000);
     let rejects = used_up_if(total.errors.overloaded + total.errors.refused > 0);
     let holds_back = used_up_if(total.held_back > 0);
@@ -129,16 +132,16 @@ fn resources(subject: &Subject, graph: &CallGraph, service: &Service) -> Vec<(Sh
     let fullest = busy_stretch(service, |slice| slice.fullest);
     let computing = busy_stretch(service, |slice| slice.computing).max(fullest.min(AMPLE));
     let all = [
-        (computing, [own("cores"), own("cpu_limit")].concat()),
-        (used_up_if(total.oom_kills > 0), own("memory")),
-        (fullest, if service.kind == Kind::Proxy { mesh_workers(subject) } else { own("workers") }),
-        (rejects, own("limit")),
-        (rejects, own("limit_per_caller")),
-        (rejects, own("connections")),
+        (computing, [cores, cpu_limit].concat()),
+        (used_up_if(total.oom_kills > 0), double(key("memory"), own.and_then(|it| it.memory))),
+        (fullest, if service.kind == Kind::Proxy { mesh_workers(subject) } else { workers }),
+        (rejects, double(key("limit"), own.and_then(|it| it.limit))),
+        (rejects, double(key("limit_per_caller"), own.and_then(|it| it.limit_per_caller))),
+        (rejects, double(key("connections"), own.and_then(|it| it.connections))),
         (rejects, bulkheads(subject, name)),
-        (used_up_if(total.pool_waits * 20 > total.requests), of_calls(subject, name, "pool")),
-        (holds_back, of_calls(subject, name, "at_once")),
-        (holds_back, of_calls(subject, name, "limit")),
+        (used_up_if(total.pool_waits * 20 > total.requests), of_calls(subject, name, "pool", |call| call.pool)),
+        (holds_back, of_calls(subject, name, "at_once", |call| call.at_once)),
+        (holds_back, of_calls(subject, name, "limit", |call| call.limit)),
         (used_up_if(has_backlog), prefetches(subject, name)),
     ];
     all.into_iter().map(|(used, changes)| (used, Resource { service: name.clone(), changes })).collect()
@@ -151,46 +154,76 @@ fn busy_stretch(service: &Service, share: fn(&Numbers) -> Share) -> Share {
     Share::from_ppm(sums.max().unwrap_or(0) / length as u32)
 }
 
+/// The change that doubles a setting; none if it has no value.
+fn double(key: Key, value: Option<impl Amount>) -> Vec<Intervention> {
+    Vec::from_iter(value.map(|value| key.set(value.twice())))
+}
+
 /// The changes that double a setting in all calls to a service.
-fn of_calls(subject: &Subject, service: &str, setting: &str) -> Vec<Intervention> {
-    let double = |(key, call): (Key, _)| {
-        Some(key.join(&[setting]).set(twice(setting, Value::try_from(call).ok()?.get(setting)?)?))
-    };
-    subject.call_settings(service).filter_map(double).collect()
+fn of_calls<A: Amount>(
+    subject: &Subject,
+    service: &str,
+    setting: &str,
+    value: fn(CallSettings) -> Option<A>,
+) -> Vec<Intervention> {
+    subject.call_settings(service).flat_map(|(key, call)| double(key.join(&[setting]), value(call))).collect()
 }
 
 fn bulkheads(subject: &Subject, service: &str) -> Vec<Intervention> {
     let endpoints = subject.service(service).into_iter().flat_map(|service| &service.endpoints);
     let key = |endpoint: &str| Key::service(service, &["endpoints", endpoint, "bulkhead"]);
-    endpoints.filter_map(|(name, it)| Some(key(name).set(2 * u64::from(it.bulkhead?)))).collect()
+    endpoints.flat_map(|(name, it)| double(key(name), it.bulkhead)).collect()
 }
 
 fn prefetches(subject: &Subject, service: &str) -> Vec<Intervention> {
     let queues = subject.config.queues.iter().filter(|(_, queue)| queue.consuming_service() == service);
-    let key = |queue: &str| Key::of(&["config", "queues", queue, "prefetch"]);
-    queues.filter_map(|(name, it)| Some(key(name).set(2 * u64::from(it.prefetch?)))).collect()
+    queues.flat_map(|(name, it)| double(Key::of(&["config", "queues", name, "prefetch"]), it.prefetch)).collect()
 }
 
 fn mesh_workers(subject: &Subject) -> Vec<Intervention> {
-    let mesh = get(&subject.complete, &["config", "mesh"]).and_then(|mesh| twice("mesh", mesh));
-    Vec::from_iter(mesh.map(|mesh| Key::of(&["config", "mesh"]).set(mesh)))
+    let Some(Brief(mesh)) = subject.config.mesh.clone() else { return Vec::new() };
+    let key = Key::of(&["config", "mesh"]);
+    let doubled = subject.concise(&key, &Mesh { workers: mesh.workers.twice(), ..mesh });
+    vec![key.set(doubled)]
 }
 
-/// Twice the value of a setting. Of a table, that is the field which says how much there is.
-fn twice(setting: &str, value: &Value) -> Option<Value> {
-    if value.is_table() {
-        let field =
-            ["size", "rate", "most", "workers", "limit"].into_iter().find(|field| value.get(field).is_some())?;
-        let doubled = Table::from_iter([(field.to_owned(), twice(field, &value[field])?)]);
-        return Some(merged(Some(value), &doubled.into()));
+/// A setting that says how much there is of something.
+trait Amount: Serialize {
+    fn twice(self) -> Self;
+}
+
+impl Amount for u32 {
+    fn twice(self) -> Self {
+        self.saturating_mul(2)
     }
-    let Some((unit, number)) = setting::number(setting, value) else {
-        let bytes: Bytes = value.as_str()?.parse().ok()?;
-        return Some(Bytes::new(bytes.count().checked_mul(2)?).to_string().into());
-    };
-    let number = number.checked_mul(2)?;
-    match unit {
-        Unit::Millicores if number % 1_000 == 0 => Unit::Count.value(number / 1_000),
-        _ => unit.value(number),
+}
+
+impl Amount for Cores {
+    fn twice(self) -> Self {
+        Self::from_thousandths(self.thousandths().twice())
+    }
+}
+
+impl Amount for Brief<Memory> {
+    fn twice(self) -> Self {
+        Self(Memory { limit: Bytes::new(self.0.limit.count().saturating_mul(2)), ..self.0 })
+    }
+}
+
+impl Amount for Brief<Limit> {
+    fn twice(self) -> Self {
+        Self(Limit { rate: setting::rate(self.0.rate.as_millihertz().saturating_mul(2)), ..self.0 })
+    }
+}
+
+impl Amount for Brief<Connections> {
+    fn twice(self) -> Self {
+        Self(Connections { most: self.0.most.twice(), ..self.0 })
+    }
+}
+
+impl Amount for Brief<Pool> {
+    fn twice(self) -> Self {
+        Self(Pool { size: self.0.size.twice(), ..self.0 })
     }
 }

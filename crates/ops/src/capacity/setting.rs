@@ -6,6 +6,7 @@ use super::situation::FAULTS;
 use crate::changes::{self, Intervention, Key, get};
 use crate::what_if::{Scaled, Subject};
 use crate::{Error, Result};
+use faultlab_architecture::Cores;
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_scenario::{Limit, RunReport};
@@ -71,7 +72,7 @@ impl Unit {
     }
 
     /// The same as a value of TOML, if that has so great a number.
-    pub(super) fn value(self, number: u64) -> Option<Value> {
+    fn value(self, number: u64) -> Option<Value> {
         Some(if self == Self::Count { i64::try_from(number).ok()?.into() } else { self.write(number).into() })
     }
 
@@ -248,15 +249,11 @@ impl Setting {
 }
 
 /// The value of a service's setting. In some, "500m" is half a core, and no length of time.
-pub(super) fn number(setting: &str, value: &Value) -> Option<(Unit, u64)> {
-    if ["cores", "cpu_limit"].contains(&setting) { millicores(value) } else { read(value) }
-}
-
-fn millicores(value: &Value) -> Option<(Unit, u64)> {
-    let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
-    let thousandths = text.strip_suffix('m').map_or_else(|| format!("{whole}{fraction:0<3}"), str::to_owned);
-    Some((Unit::Millicores, thousandths.parse().ok()?))
+fn number(setting: &str, value: &Value) -> Option<(Unit, u64)> {
+    match setting {
+        "cores" | "cpu_limit" => Some((Unit::Millicores, value.clone().try_into::<Cores>().ok()?.thousandths().into())),
+        _ => read(value),
+    }
 }
 
 fn read(value: &Value) -> Option<(Unit, u64)> {
