@@ -31,6 +31,9 @@ impl Test {
     /// A difference that is worth a reader's attention: two percentage points.
     pub const NOTABLE: Self = Self { margin: Share::from_ppm(20_000), ..Self::ANY };
 
+    /// A difference that chance gives less often than not. It decides nothing by itself, and only supports other evidence.
+    pub const HINT: Self = Self { bits: 1, ..Self::ANY };
+
     /// The same test for one of many comparisons, of which none may be wrong. Each doubling needs another bit (Bonferroni).
     #[must_use]
     pub const fn among(self, comparisons: u64) -> Self {

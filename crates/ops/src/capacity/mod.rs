@@ -20,7 +20,7 @@ pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
 use crate::changes::as_arguments;
-use crate::what_if::{SERVICES, Subject};
+use crate::what_if::{FAULTS, SERVICES, Subject};
 use crate::{Control, Error, Loaded, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Rate;
@@ -28,7 +28,7 @@ use faultlab_core::sim::End;
 use faultlab_scenario::RunReport;
 use question::{Question, Searcher};
 use sample::Sampling;
-use situation::{FAULTS, Situation};
+use situation::Situation;
 
 /// What is searched.
 #[derive(Clone, Debug)]

@@ -5,7 +5,6 @@
 
 use super::answer::Answer;
 use super::setting;
-use super::situation::FAULTS;
 use crate::Result;
 use crate::changes::{entries, get};
 use crate::what_if::{SERVICES, Subject};
@@ -39,7 +38,7 @@ impl Sampling {
     pub(super) fn of(file: &Subject, pattern: &str, is_after_loss: bool) -> Result<Self> {
         let mut longest = Span::ZERO;
         if pattern == SERVICES && is_steady(file) {
-            let idle = file.without(FAULTS).run(&file.at_rate(setting::rate(1)), None)?;
+            let idle = file.without_faults().run(&file.at_rate(setting::rate(1)), None)?;
             longest = idle.duration.times(MAX_IDLE_EVENTS / idle.stats.events.max(1)).min(DAY);
         }
         Ok(Self { longest, requests: REQUESTS, affordable: u64::MAX, is_after_loss })
@@ -65,7 +64,7 @@ impl Sampling {
 
     /// The time for its requests at a rate, if the file's is shorter and may change. A longer run would dilute faults.
     pub(super) fn duration(self, file: &Subject, millihertz: u64) -> Option<Span> {
-        let is_free = self.is_after_loss || FAULTS.iter().all(|table| !file.written.contains_key(*table));
+        let is_free = self.is_after_loss || !file.has_faults();
         let needed =
             Span::from_secs((self.requests.min(self.affordable) * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
         (is_free && needed > file.duration).then_some(needed)

@@ -2,7 +2,6 @@
 
 use super::sample::Sampling;
 use super::search::rounded;
-use super::situation::FAULTS;
 use crate::changes::{self, Intervention, Key, get};
 use crate::what_if::{Scaled, Subject};
 use crate::{Error, Result};
@@ -211,7 +210,7 @@ impl Setting {
         let changed = self.changes(subject, value).and_then(|changes| subject.with(&changes).ok());
         // The file's own faults come as a surprise.
         let changed =
-            changed.map(|changed| if self.sampling.is_after_loss { changed } else { changed.without(FAULTS) });
+            changed.map(|changed| if self.sampling.is_after_loss { changed } else { changed.without_faults() });
         changed.map_or(Vec::new(), |changed| changed.scaled(None))
     }
 

@@ -3,18 +3,16 @@
 use super::Options;
 use super::sample::Sampling;
 use super::setting::{self, Setting};
-use crate::changes::{Action, Intervention, Key, TimedFault, as_arguments, get, parsed};
-use crate::what_if::{SERVICES, Subject, USUAL_PLACES, all_named, chance, unfinished_release};
+use crate::changes::{Action, Intervention, Key, TimedFault, as_arguments, get};
+use crate::what_if::{SERVICES, Subject, USUAL_PLACES, chance, unfinished_release};
 use crate::{Error, Result};
 use faultlab_architecture as architecture;
+use faultlab_architecture::calls::Limit;
 use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_report::graph::Service;
-use faultlab_scenario::RunReport;
+use faultlab_scenario::{FaultTable, RunReport};
 use toml::{Table, Value};
-
-/// The tables of a file that disturb the system.
-pub(super) const FAULTS: &[&str] = &["fault", "nemesis"];
 
 /// The bounds with which a file says how many requests may fail.
 pub(super) const FAILURES: [&str; 4] = ["success_rate", "endpoint_success_rate", "operations_failed", "availability"];
@@ -258,11 +256,11 @@ impl Situation {
     }
 
     fn has_faults(&self) -> bool {
-        FAULTS.iter().any(|table| self.subject.written.contains_key(*table))
+        self.subject.has_faults()
     }
 
     pub(super) fn without_faults(&self) -> Subject {
-        self.subject.without(FAULTS)
+        self.subject.without_faults()
     }
 
     /// A service that turns most requests down answers the others quickly, so an objective on latency alone has no limit. This adds
@@ -371,12 +369,8 @@ fn whole_curve(file: &Subject, notes: &mut Vec<String>) -> Option<Intervention> 
 /// A note if a fault comes so late that its backlog or its aftermath has too little time to show.
 fn late_fault(file: &Subject) -> Option<String> {
     let duration = file.duration;
-    let begins = |fault: &Table| {
-        let at: Span = parsed(fault, &["at"])?;
-        parsed::<Span>(fault, &["for"]).is_none_or(|lasts| (at + lasts).times(10) >= duration.times(9)).then_some(at)
-    };
-    let faults = file.complete.get("fault")?.as_array()?.iter().filter_map(Value::as_table);
-    let at = faults.filter_map(begins).max().filter(|at| at.times(3) > duration.times(2))?;
+    let ends_late = |it: &&FaultTable| it.lasts.is_none_or(|lasts| (it.at + lasts).times(10) >= duration.times(9));
+    let at = file.faults.iter().filter(ends_late).map(|it| it.at).max().filter(|at| at.times(3) > duration.times(2))?;
     Some(format!(
         "The limit with the faults may be too high, because runs see little of what follows the one at {at}. Try a duration of {}.",
         at.times(2)
@@ -422,12 +416,11 @@ fn earlier_jobs(file: &Subject, notes: &mut Vec<String>) -> Vec<Intervention> {
 
 /// The changes that leave each rate limit the burst of one second. A short run could live on a larger one, and a steady load cannot.
 fn spent_bursts(file: &Subject, notes: &mut Vec<String>) -> Vec<Intervention> {
-    let spent = |(key, limit): (Key, &Value)| {
-        let left = (parsed::<Rate>(limit.as_table()?, &["rate"])?.as_millihertz() / 1_000).max(10);
-        (limit.get("burst")?.as_integer()?.unsigned_abs() > left).then(|| key.join(&["burst"]).set(left))
+    let spent = |(key, limit): (Key, Limit)| {
+        let left = (limit.rate.as_millihertz() / 1_000).max(Limit::default().burst.into());
+        (u64::from(limit.burst) > left).then(|| key.join(&["burst"]).set(left))
     };
-    let limits = ["limit", "limit_per_caller"].into_iter().flat_map(|name| all_named(&file.written, name));
-    let changes: Vec<_> = limits.filter_map(spent).collect();
+    let changes: Vec<_> = file.rate_limits().into_iter().filter_map(spent).collect();
     if !changes.is_empty() {
         let changes = as_arguments(&changes).join(", ");
         notes.push(format!("A steady load uses up the bursts of rate limits, so runs have {changes}."));

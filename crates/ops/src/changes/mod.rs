@@ -80,11 +80,6 @@ pub(crate) fn get<'t>(table: &'t Table, keys: &[&str]) -> Option<&'t Value> {
     })
 }
 
-/// The same as a length of time, a share or a rate.
-pub(crate) fn parsed<T: std::str::FromStr>(table: &Table, keys: &[&str]) -> Option<T> {
-    get(table, keys)?.as_str()?.parse().ok()
-}
-
 /// The entries of a table; none if there is no table.
 pub(crate) fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
     table.and_then(Value::as_table).into_iter().flatten()

@@ -18,7 +18,7 @@ use crate::{Cancellation, Error, Loaded, Result, load_table};
 use faultlab_architecture::{Config, Load};
 use faultlab_core::engine::Span;
 use faultlab_core::engine::trace::NodeInfo;
-use faultlab_scenario::{AnyPattern, AnyScenario, RunOptions, RunReport};
+use faultlab_scenario::{AnyPattern, AnyScenario, FaultTable, RunOptions, RunReport};
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -26,6 +26,9 @@ use toml::{Table, Value};
 
 /// The pattern that describes architectures.
 pub(super) const SERVICES: &str = "services";
+
+/// The tables of a file that disturb the system.
+pub(super) const FAULTS: &[&str] = &["fault", "nemesis"];
 
 /// Over how many zones or machines a system is spread whose file does not say it.
 pub(super) const USUAL_PLACES: usize = 3;
@@ -45,6 +48,7 @@ pub(super) struct Subject {
     pub(super) config: Config,
     pub(super) load: Load,
     pub(super) duration: Span,
+    pub(super) faults: Vec<FaultTable>,
     /// Its nodes, each in its zone and on its machine.
     pub(super) nodes: Vec<NodeInfo>,
     cancellation: Option<Cancellation>,
@@ -74,8 +78,19 @@ impl Subject {
     ) -> Self {
         let complete = scenario.document().0;
         let (config, load) = architecture(scenario.pattern(), &complete);
-        let duration = changes::parsed(&complete, &["duration"]).unwrap_or_default();
-        Self { name, pattern, written, complete, config, load, duration, nodes: scenario.placement(), cancellation }
+        let (duration, faults) = (read(complete.get("duration")), read(complete.get("fault")));
+        Self {
+            name,
+            pattern,
+            written,
+            complete,
+            config,
+            load,
+            duration,
+            faults,
+            nodes: scenario.placement(),
+            cancellation,
+        }
     }
 
     /// After how many events a run is stopped.
@@ -86,7 +101,16 @@ impl Subject {
     pub(super) fn without(&self, tables: &[&str]) -> Self {
         let mut subject = self.clone();
         subject.written.retain(|name, _| !tables.contains(&name));
+        subject.faults.retain(|_| !tables.contains(&"fault"));
         subject
+    }
+
+    pub(super) fn has_faults(&self) -> bool {
+        FAULTS.iter().any(|table| self.written.contains_key(*table))
+    }
+
+    pub(super) fn without_faults(&self) -> Self {
+        self.without(FAULTS)
     }
 
     /// The same with these changes, which must leave a valid scenario.
@@ -118,11 +142,12 @@ impl Subject {
     }
 }
 
+fn read<T: DeserializeOwned + Default>(value: Option<&Value>) -> T {
+    value.map(|value| T::deserialize(value.clone()).expect("a scenario reads what it writes")).unwrap_or_default()
+}
+
 /// The settings of a scenario of services. That of another pattern has no service.
 fn architecture(pattern: &str, complete: &Table) -> (Config, Load) {
-    fn read<T: DeserializeOwned + Default>(table: Option<&Value>) -> T {
-        table.map(|table| T::deserialize(table.clone()).expect("a pattern reads what it writes")).unwrap_or_default()
-    }
     match pattern {
         SERVICES => (read(complete.get("config")), read(complete.get("workload"))),
         _ => (Config { services: BTreeMap::new(), ..Config::default() }, Load::default()),

@@ -3,7 +3,7 @@
 use super::Subject;
 use crate::changes::{Intervention, Key};
 use crate::changes::{entries, get};
-use faultlab_architecture::calls::{Call, CallSettings, Pool};
+use faultlab_architecture::calls::{Call, CallSettings, Limit, Pool};
 use faultlab_architecture::{Route, Service, service_in};
 use faultlab_core::engine::{Rate, Span};
 use faultlab_experiment::minimal;
@@ -73,6 +73,22 @@ impl Subject {
     /// The pools of the calls to a service, each with the key of its call.
     pub(crate) fn pools(&self, service: &str) -> impl Iterator<Item = (Key, Pool)> {
         self.call_settings(service).filter_map(|(key, settings)| Some((key, settings.pool?.0)))
+    }
+
+    /// The rate limits of all services and calls, each with its key.
+    pub(crate) fn rate_limits(&self) -> Vec<(Key, Limit)> {
+        let mut limits = vec![
+            (Key::of(&["workload", "call", "limit"]), self.load.call.limit),
+            (Key::of(&["config", "calls", "limit"]), self.config.calls.limit),
+        ];
+        for name in self.config.services.keys().chain(self.config.queues.keys()) {
+            limits.extend(self.keyed_calls(name).into_iter().map(|(key, call)| (key.join(&["limit"]), call.limit)));
+        }
+        for (name, service) in self.services() {
+            limits.push((Key::service(name, &["limit"]), service.limit));
+            limits.push((Key::service(name, &["limit_per_caller"]), service.limit_per_caller));
+        }
+        limits.into_iter().filter_map(|(key, limit)| Some((key, limit?.0))).collect()
     }
 
     /// The first call to a service in each list of calls, with the name of its caller.

@@ -134,6 +134,17 @@ impl FaultTable {
         Self { at, lasts: Some(lasts), ..Self::default() }
     }
 
+    /// Removes the fault for a control run. It keeps its times and its place in the list, so deadlines stay as they are, and the other
+    /// faults keep their numbers, and with them their random targets.
+    pub(crate) fn remove(&mut self) {
+        let Self { at, lasts, every, until, restart_delay, .. } = *self;
+        *self = Self { at, lasts, every, until, restart_delay, upon: self.upon.take(), ..Self::default() };
+    }
+
+    pub(crate) fn is_removed(&self) -> bool {
+        self.kinds().next().is_none()
+    }
+
     /// The kinds that this fault names: one, if it is right.
     pub(crate) fn kinds(&self) -> impl Iterator<Item = &'static FaultKind> + use<> {
         self.listed().filter(|(given, _)| *given).map(|(_, kind)| kind)

@@ -40,7 +40,7 @@ impl Cured {
             }
             Weakness::Assumption(Assumption::HonestSync) => {
                 file.disk.lying_sync = None;
-                postpone(file, |fault| fault.lying_sync.is_some());
+                remove_faults(file, |fault| fault.lying_sync.is_some());
                 "no lying_sync"
             }
             Weakness::Assumption(Assumption::OrderedLoss) => {
@@ -52,12 +52,12 @@ impl Cured {
                 "wipe = false"
             }
             Weakness::Assumption(Assumption::IntactMessages) => {
-                postpone(file, |fault| fault.corrupt_silently.is_some());
+                remove_faults(file, |fault| fault.corrupt_silently.is_some());
                 "no corrupt_silently"
             }
             Weakness::Tradeoff(tradeoff) if tradeoff.is_about_clocks() => {
                 file.clock.clear();
-                postpone(file, |fault| fault.clock_drift.is_some() || fault.clock_step.is_some());
+                remove_faults(file, |fault| fault.clock_drift.is_some() || fault.clock_step.is_some());
                 "right clocks"
             }
             Weakness::Tradeoff(tradeoff) => return Some(Self { settings: self.settings_without(tradeoff)?, ..cured }),
@@ -86,13 +86,13 @@ impl Cured {
     /// The same without the faults that begin after a moment.
     pub(super) fn with_faults_until(&self, moment: Time) -> Self {
         let mut cured = self.clone();
-        postpone(&mut cured.file, |fault| Time::ZERO + fault.at > moment);
+        remove_faults(&mut cured.file, |fault| Time::ZERO + fault.at > moment);
         cured
     }
 
     pub(super) fn without_faults(&self) -> Self {
         let mut cured = self.clone();
-        postpone(&mut cured.file, |_| true);
+        remove_faults(&mut cured.file, |_| true);
         cured
     }
 
@@ -102,9 +102,9 @@ impl Cured {
         cured
     }
 
-    /// How many of its faults never begin.
-    pub(super) fn postponed(&self) -> usize {
-        self.file.fault.iter().filter(|fault| fault.at > self.file.duration).count()
+    /// For each of its faults, whether it is removed.
+    pub(super) fn removed_faults(&self) -> Vec<bool> {
+        self.file.fault.iter().map(FaultTable::is_removed).collect()
     }
 
     /// The first valid settings that do not have a tradeoff: those with its cure, with a time limit that outlasts the run, or with
@@ -140,10 +140,10 @@ impl Cured {
         })
     }
 
-    /// Postponed faults, and the names of properties that other settings do not have, would count as mistakes.
+    /// Removed faults, and the names of properties that other settings do not have, would count as mistakes.
     pub(super) fn file_to_validate(&self) -> Scenario {
         let mut file = self.file.clone();
-        file.fault.retain(|fault| fault.at <= self.file.duration);
+        file.fault.retain(|fault| !fault.is_removed());
         file.expect = Default::default();
         file
     }
@@ -204,10 +204,8 @@ fn differences(prefix: &str, before: &Table, after: &Table, found: &mut Vec<Text
     );
 }
 
-/// Moves faults beyond the end. They stay in the list, so that the others keep their numbers, and with them their random targets.
-fn postpone(file: &mut Scenario, is_meant: impl Fn(&FaultTable) -> bool) {
-    let never = file.duration.times(2);
-    file.fault.iter_mut().filter(|fault| is_meant(fault)).for_each(|fault| fault.at = never);
+fn remove_faults(file: &mut Scenario, is_meant: impl Fn(&FaultTable) -> bool) {
+    file.fault.iter_mut().filter(|fault| is_meant(fault)).for_each(FaultTable::remove);
 }
 
 /// Removes a key with dots, in which `*` stands for any name.

@@ -33,7 +33,7 @@ enum Evidence {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Key {
     changes: Vec<Text>,
-    removed_faults: usize,
+    removed_faults: Vec<bool>,
     seed: u64,
     events: u64,
 }
@@ -59,7 +59,7 @@ impl<'r> Replays<'r> {
     fn key(&self, scenario: &Cured) -> Key {
         Key {
             changes: scenario.changes(&*self.original),
-            removed_faults: scenario.postponed(),
+            removed_faults: scenario.removed_faults(),
             seed: scenario.file.seed,
             events: scenario.file.limits.events,
         }

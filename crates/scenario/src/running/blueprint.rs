@@ -20,7 +20,7 @@ use faultlab_core::engine::network::order::Order;
 use faultlab_core::engine::network::pipe::Bandwidth;
 use faultlab_core::engine::trace::NodeInfo;
 use faultlab_core::engine::{NodeId, Span, SpanRange, Time};
-use faultlab_core::sim::fault::Fault;
+use faultlab_core::sim::fault::{Action, Fault, Targets};
 use faultlab_core::sim::moment::Moment;
 use faultlab_core::sim::names;
 use faultlab_core::sim::node_fault::NodeSettings;
@@ -30,6 +30,9 @@ use std::collections::BTreeMap;
 
 /// What is special about some faults, by their numbers.
 type Of<T> = Vec<(usize, T)>;
+
+/// What a [removed](FaultTable::remove) fault does: it begins and ends, and strikes nobody.
+const REMOVED: Action = Action::Pause(Targets::Named(Vec::new()));
 
 /// Everything that decides a run, except for what its pattern does.
 pub(crate) struct Blueprint {
@@ -104,6 +107,12 @@ impl Blueprint {
             nodes,
         }
     }
+
+    /// The same run without the faults that have these numbers.
+    pub(super) fn without(mut self, faults: impl IntoIterator<Item = usize>) -> Self {
+        faults.into_iter().for_each(|number| self.faults[number].action = REMOVED);
+        self
+    }
 }
 
 fn latency_bound((name, bound): &(String, Bound)) -> Option<Span> {
@@ -175,7 +184,7 @@ fn override_link(settings: &mut LinkSettings, table: &LinkTable) {
 fn faults(tables: &[FaultTable], duration: Span) -> (Vec<Fault>, Of<Moment>, Of<SpanRange>) {
     let (mut faults, mut moments, mut late_copies) = (Vec::new(), Vec::new(), Vec::new());
     for table in tables {
-        let Some(action) = table.kinds().find_map(|kind| (kind.action)(table)) else { continue };
+        let action = table.kinds().find_map(|kind| (kind.action)(table)).unwrap_or(REMOVED);
         let late = table.late_copy.as_ref().map(|copy| copy.by);
         for at in begin_times(table, duration) {
             moments.extend(table.upon.as_ref().map(|upon| (faults.len(), upon.moment())));

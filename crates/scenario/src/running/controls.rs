@@ -1,11 +1,10 @@
-//! A control run for a failure to recover: the same run, in which the faults begin and end, and strike nothing.
+//! A control run for a failure to recover: the same run without its faults.
 
 use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
 use super::simulation::{Keep, Ran};
 use crate::file::Scenario;
 use faultlab_check::{Judged, Kind, PropertyStatus};
-use faultlab_core::sim::fault::{Action, Targets};
 use faultlab_core::text;
 
 /// A system that is at its limit may end badly whatever happens to it. So an unexpected failure to recover is unknown if the monitor
@@ -24,10 +23,7 @@ pub(super) fn doubt_recovery(file: &Scenario, settings: &dyn AnyConfigured, run:
     {
         return;
     }
-    let mut harmless = Blueprint::of(file, &settings.about(), settings.nodes(), run.seed);
-    for fault in &mut harmless.faults {
-        fault.action = Action::Pause(Targets::Named(Vec::new()));
-    }
+    let harmless = Blueprint::of(file, &settings.about(), settings.nodes(), run.seed).without(0..run.faults.len());
     let control = settings.run(&harmless, Keep::Nothing, false);
     for (name, why) in control.observations.unknown {
         if let Some(judged) = ran.judged.iter_mut().find(|judged| judged.claim.name == name && is_suspect(judged)) {

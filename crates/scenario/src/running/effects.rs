@@ -66,13 +66,12 @@ pub(crate) fn drawn(file: &Scenario, timetable: &[FaultTable], targets: &[Vec<Ve
 /// Sums up, for each fault of the file, what became of its repetitions.
 pub(super) fn reports(file: &Scenario, mut effects: impl Iterator<Item = FaultEffect>) -> Vec<FaultReport> {
     let report = |fault: &FaultTable| {
-        let name = fault.kinds().next()?.name;
-        let mut report = FaultReport { name, at: fault.at, begun: 0, struck_nobody: 0 };
+        let (mut begun, mut struck_nobody) = (0, 0);
         for effect in effects.by_ref().take(begin_times(fault, file.duration).count()) {
-            report.begun += u64::from(effect.begun);
-            report.struck_nobody += u64::from(effect.begun && effect.met == 0);
+            begun += u64::from(effect.begun);
+            struck_nobody += u64::from(effect.begun && effect.met == 0);
         }
-        Some(report)
+        Some(FaultReport { name: fault.kinds().next()?.name, at: fault.at, begun, struck_nobody })
     };
     file.fault.iter().filter_map(report).collect()
 }

@@ -118,11 +118,8 @@ pub(crate) fn outline(file: &Scenario, settings: &dyn AnyConfigured, gauges: boo
 /// Checks the causes of a run by control runs, if it has come to its end and something went wrong.
 pub(crate) fn check_causes(file: &Scenario, settings: &dyn AnyConfigured, report: &mut RunReport) {
     let repeat = |without: &[usize]| {
-        let mut run = Blueprint::of(file, &settings.about(), settings.nodes(), report.seed);
-        // They stay in the list, so that the others keep their numbers.
-        for fault in without {
-            run.faults[*fault].at = Time::ZERO + file.duration.times(2);
-        }
+        let run =
+            Blueprint::of(file, &settings.about(), settings.nodes(), report.seed).without(without.iter().copied());
         let ran = settings.run(&run, Keep::Nothing, true);
         (ran.end == End::Finished && ran.ended == report.ended).then_some((ran.stats, ran.graph?))
     };

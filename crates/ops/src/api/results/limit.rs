@@ -4,6 +4,7 @@ use crate::capacity::{Answer, Capacity, GIVES_UP, JOBS_FAIL, Overload, PILES_UP,
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Share, Span, Text};
 use faultlab_core::text;
+use faultlab_experiment::Test;
 use faultlab_report::graph::{Cause, Effect, Numbers};
 use faultlab_report::words::short;
 
@@ -227,15 +228,16 @@ fn imbalance(trial: &Trial) -> Option<Text> {
     })
 }
 
-/// A note if the bottleneck had so few requests that chance moves its load by a tenth.
+/// A note if the bottleneck had so few requests that chance may move its load by a fifth.
 fn few_requests(trial: &Trial) -> Option<Text> {
-    let service = trial.bottleneck().filter(|service| (1..400).contains(&service.total.requests))?;
+    let service = trial.bottleneck()?;
     let requests = service.total.requests;
+    let percent = (Test::ANY.scatter(requests) * 100).checked_div(requests).filter(|percent| *percent >= 20)?;
     Some(text!(
         "{} got only {} in that run, so the limit may be off by {}%. A longer duration narrows that.",
         service.name,
         count(requests, "request"),
-        200 / requests.isqrt()
+        percent
     ))
 }
 

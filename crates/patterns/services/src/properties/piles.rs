@@ -9,6 +9,7 @@ use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
 use faultlab_core::text;
+use faultlab_experiment::Test;
 use std::cmp::Reverse;
 
 /// The moments at which all levels are noted, in percent of the run.
@@ -16,6 +17,10 @@ const MARKS: [u64; 3] = [50, 75, 90];
 
 /// After so many rounds of deliveries, the number of messages that wait for another has settled.
 const SETTLES: u64 = 20;
+
+/// Fewer than so many are no pile if it has lasted for a quarter of the run, and no sudden one.
+const FEWEST: u64 = 5;
+const FEWEST_AT_ONCE: u64 = 20;
 
 /// What waits at one instance.
 #[derive(Clone, Copy, Default)]
@@ -27,6 +32,13 @@ struct Level {
     was_empty: Time,
     /// Which start of the instance this is. Only the levels at the marks have it.
     incarnation: u32,
+}
+
+impl Level {
+    /// By how much chance moves a queue with the requests that have come since an earlier level.
+    fn scatter_since(self, earlier: Self, test: Test) -> u64 {
+        test.scatter(self.came - earlier.came)
+    }
 }
 
 /// An instance that does not keep up.
@@ -119,7 +131,7 @@ impl Piles {
         let [_, last_quarter, _] = self.marks?;
         world.ids().filter(|node| redelivery(world, *node).is_none()).find_map(|node| {
             let [before, lately, now] = [three_quarters, nine_tenths, &self.now].map(|levels| levels[node.index()]);
-            let is_long = |level: Level| level.waiting >= (now.came - before.came).isqrt().max(20);
+            let is_long = |level: Level| level.waiting >= now.scatter_since(before, Test::HINT).max(FEWEST_AT_ONCE);
             let is_dropped = |level: Level| is_long(level) && level.incarnation != world.incarnation(node);
             let has_stayed = now.was_empty < last_quarter;
             if is_queue(world, node) && (is_dropped(before) || is_dropped(lately)) {
@@ -149,26 +161,28 @@ impl Piles {
         let is_disturbed_late = disturbed.is_some_and(|time| time.as_nanos() > world.until().as_nanos() / 20);
         let is_old = |was_empty: Time| disturbed.is_none_or(|time| was_empty.as_nanos() < time.as_nanos() / 2);
         let is_pile = |node: &NodeId| {
-            let Level { waiting, came, was_empty, .. } = self.now[node.index()];
-            // By chance a queue grows to about the square root of what comes to it. A bounded one stays as long as it was.
-            let came_lately = came - three_quarters[node.index()].came;
-            let is_long = waiting >= came_lately.isqrt().max(5);
+            let now @ Level { waiting, came, was_empty, .. } = self.now[node.index()];
+            // That a queue has not emptied for long is evidence already, so a hint of growth is enough.
+            let by_chance = now.scatter_since(three_quarters[node.index()], Test::HINT);
+            let is_long = waiting >= by_chance.max(FEWEST);
             // What a crash has dropped since a mark is no part of this pile.
             let is_dropped =
                 |level: Level, mark: Time| level.incarnation != world.incarnation(*node) && was_empty > mark;
             let left = |level: Level, mark: Time| if is_dropped(level, mark) { 0 } else { level.waiting };
             let earlier = left(half[node.index()], middle);
-            // Messages that wait for another delivery are a stock that scatters by its square root, and never empties.
-            let scatter = if redelivery(world, *node).is_some() { 4 * earlier.isqrt() } else { 0 };
+            // Messages that wait for another delivery are a stock that scatters, and never empties.
+            let scatter = if redelivery(world, *node).is_some() { Test::ANY.scatter(earlier) } else { 0 };
             // A large pile, as a slow start leaves it, must not hide that it still grows.
-            let has_grown = waiting > earlier + scatter.max((earlier / 10).min(came_lately.isqrt()));
+            let has_grown = waiting > earlier + scatter.max((earlier / 10).min(by_chance));
             // What a late fault has left may be on its way down. An older pile shrinks only because a release has spared its instance.
             let lately = nine_tenths[node.index()];
-            let drains =
-                is_disturbed_late && !is_old(was_empty) && waiting + (came - lately.came).isqrt() < lately.waiting;
+            let drains = is_disturbed_late
+                && !is_old(was_empty)
+                && waiting + now.scatter_since(lately, Test::HINT) < lately.waiting;
             // A curve may end in a quiet time. The messages that this does not work off would be there when the next peak comes.
             let is_left = self.has_curve && is_queue(world, *node) && scatter == 0 && waiting * 50 > came;
-            let is_steep = waiting > left(lately, last_tenth) + scatter + (4 * (came - lately.came).isqrt()).max(20);
+            let steep = now.scatter_since(lately, Test::ANY).max(FEWEST_AT_ONCE);
+            let is_steep = waiting > left(lately, last_tenth) + scatter + steep;
             let grows = match began(node) {
                 Began::Early => (has_grown || is_left) && !drains,
                 _ => is_steep && !is_old(was_empty),
