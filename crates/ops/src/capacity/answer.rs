@@ -49,7 +49,15 @@ impl Trial {
 
     /// The service that limits the run, if the scenario is one of services. Only the runs that an [`Answer`] names as
     /// [`failing`](Answer::failing) or as its [`best_failure`](Answer::best_failure) know it.
+    ///
+    /// It need not be full itself: several callers may fill up together because they wait for it.
     pub fn bottleneck(&self) -> Option<&Service> {
+        let awaited = self.relief.as_ref().and_then(|relief| self.report.graph()?.service(relief.awaited.as_ref()?));
+        awaited.or_else(|| self.saturated())
+    }
+
+    /// The service that reaches its limit first.
+    pub(crate) fn saturated(&self) -> Option<&Service> {
         let suspect = self.suspect()?;
         let relieved = self.relief.as_ref().map_or(&[][..], |relief| &relief.services);
         let graph = self.report.graph()?;

@@ -111,7 +111,7 @@ impl Capacity {
 
     /// If the service that limits a run has an autoscaler: how many instances it had at most, and how many it may have.
     pub fn autoscaler(&self, trial: &Trial) -> Option<(u64, u64)> {
-        let service = trial.bottleneck()?;
+        let service = trial.saturated()?;
         let scale = self.situation.subject.service(&service.name)?.scale?.0;
         let is_varied = self.setting.is(&service.name, &["scale", "max"]);
         let most = if is_varied { trial.value } else { scale.max.into() };

@@ -13,7 +13,7 @@ use faultlab_architecture::brief::Brief;
 use faultlab_architecture::calls::{CallSettings, Limit, Pool};
 use faultlab_architecture::mesh::Mesh;
 use faultlab_architecture::{Connections, Cores, Memory, service_in};
-use faultlab_core::engine::{Bytes, Share};
+use faultlab_core::engine::{Bytes, Share, Span};
 use faultlab_core::sim::End;
 use faultlab_experiment::minimal;
 use faultlab_report::graph::{CallGraph, Kind, Numbers, Service};
@@ -40,7 +40,9 @@ pub struct Relief {
     /// The changes, as `--set` takes them. Each doubles a setting. Empty if no such changes were found.
     pub changes: Vec<String>,
     /// The services that they relieve.
-    pub(super) services: Vec<String>,
+    pub(crate) services: Vec<String>,
+    /// If those are several: a service for which they all wait, and without whose time the run needs none of the changes.
+    pub(crate) awaited: Option<String>,
 }
 
 /// Something of which a service may have too little.
@@ -92,7 +94,7 @@ fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Rel
         let is_open = |resource: &Resource| !doubled.contains(resource) && !resource.changes.iter().any(is_varied);
         match scarcest(subject, latest.as_ref().unwrap_or(failed), &is_open) {
             Some(resource) if doubled.len() < MOST_CHANGES => doubled.push(resource),
-            _ => return Relief { value, changes: Vec::new(), services: Vec::new() },
+            _ => return Relief { value, changes: Vec::new(), services: Vec::new(), awaited: None },
         }
         latest = run(&changes(&doubled));
     }
@@ -101,7 +103,32 @@ fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Rel
     let is_enough = |others: &[Resource]| run(&changes(&[others, &last].concat())).is_some_and(|trial| trial.holds);
     let doubled = [minimal(doubled, is_enough), last].concat();
     let changes = as_arguments(&changes(&doubled));
-    Relief { value, changes, services: doubled.into_iter().map(|it| it.service).collect() }
+    let mut services: Vec<String> = Vec::new();
+    for resource in doubled {
+        if !services.contains(&resource.service) {
+            services.push(resource.service);
+        }
+    }
+    // One cause says more than several.
+    let is_cause = |name: &&str| run(&instant(subject, name)).is_some_and(|trial| trial.holds);
+    let awaited = awaited_by_all(failed, &services).into_iter().find(is_cause).map(str::to_owned);
+    Relief { value, changes, services, awaited }
+}
+
+/// The services for which all of several others wait.
+fn awaited_by_all<'t>(trial: &'t Trial, callers: &[String]) -> Vec<&'t str> {
+    let Some(graph) = trial.report.graph().filter(|_| callers.len() > 1) else { return Vec::new() };
+    let waits = |caller: &String, name: &str| graph.awaited_by(caller).iter().any(|other| other.name == name);
+    let names = graph.services().iter().map(|service| service.name.as_str());
+    names.filter(|name| callers.iter().all(|caller| caller != name && waits(caller, name))).collect()
+}
+
+/// The changes with which the work of a service takes no time.
+fn instant(subject: &Subject, service: &str) -> Vec<Intervention> {
+    let endpoints = subject.service(service).into_iter().flat_map(|service| &service.endpoints);
+    let timed = endpoints.filter(|(_, endpoint)| endpoint.time.is_some());
+    let keys = timed.map(|(name, _)| Key::service(service, &["endpoints", name, "time"]));
+    keys.chain([Key::service(service, &["time"])]).map(|key| key.set(Span::ZERO)).collect()
 }
 
 /// The resource that a run most likely lacks: a scarce one of the suspected service, or else of the deepest.

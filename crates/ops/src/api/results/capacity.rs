@@ -117,7 +117,7 @@ impl<'a> Capacity<'a> {
                 causes: limit::causes(findings, found),
                 caveats: limit::caveats(findings, found),
                 warnings: found.unseen(),
-                saturates: found.failing().and_then(Trial::bottleneck).map(|service| &*service.name),
+                saturates: found.failing().and_then(Trial::saturated).map(|service| &*service.name),
             }
         };
         Self {

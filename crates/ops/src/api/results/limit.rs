@@ -1,6 +1,6 @@
 //! Why a capacity has its limit, in sentences. The command and the site say the same.
 
-use crate::capacity::{Answer, Capacity, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Trial, Unit};
+use crate::capacity::{Answer, Capacity, GIVES_UP, JOBS_FAIL, Overload, PILES_UP, Relief, Trial, Unit};
 use faultlab_core::engine::printable::count;
 use faultlab_core::engine::{Share, Span, Text};
 use faultlab_core::text;
@@ -139,7 +139,7 @@ pub fn caveats(findings: &Capacity, answer: &Answer) -> Vec<Text> {
     let Some(trial) = answer.failing().filter(|_| answer.best_failure().is_none()) else { return Vec::new() };
     let few = few_requests(trial).filter(|_| other_cause(findings, trial).is_none());
     let burst = text!("One burst is enough to exceed a memory limit, so a longer run may find a stricter answer.");
-    let burst = trial.bottleneck().filter(|service| service.total.oom_kills > 0).map(|_| burst);
+    let burst = trial.saturated().filter(|service| service.total.oom_kills > 0).map(|_| burst);
     [few, storm(trial), burst].into_iter().flatten().collect()
 }
 
@@ -157,7 +157,13 @@ fn reason(findings: &Capacity, best: &Trial) -> Option<Text> {
 }
 
 fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<Text> {
-    let service = trial.bottleneck()?;
+    if let Some(Relief { services, awaited: Some(awaited), .. }) = &trial.relief {
+        return Some(text!(
+            "Several services fill up because they wait for {awaited}: {}. If it took no time, they would have enough room.",
+            services.join(", ")
+        ));
+    }
+    let service = trial.saturated()?;
     let busy = service.peak_busy().as_ppm() / 10_000;
     let graph = trial.report.graph()?;
     let is_down = |cause: &&Cause| {
@@ -219,7 +225,7 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<Text> {
 
 /// More instances do not help a service whose load goes to few of them.
 fn imbalance(trial: &Trial) -> Option<Text> {
-    let service = trial.bottleneck()?;
+    let service = trial.saturated()?;
     let sum = |share: fn(&Numbers) -> Share| service.slices.iter().map(|it| u64::from(share(it).as_ppm())).sum::<u64>();
     let [fullest, mean] =
         [sum(|it| it.fullest), sum(|it| it.occupied)].map(|sum| sum / service.slices.len().max(1) as u64 / 10_000);
@@ -230,7 +236,7 @@ fn imbalance(trial: &Trial) -> Option<Text> {
 
 /// A note if the bottleneck had so few requests that chance may move its load by a fifth.
 fn few_requests(trial: &Trial) -> Option<Text> {
-    let service = trial.bottleneck()?;
+    let service = trial.saturated()?;
     let requests = service.total.requests;
     let percent = (Test::ANY.scatter(requests) * 100).checked_div(requests).filter(|percent| *percent >= 20)?;
     Some(text!(
