@@ -4,6 +4,7 @@ use super::Test;
 use super::drive::heard;
 use faultlab_check::{Findings, Memory, Monitor, Property};
 use faultlab_core::actor::Protocol;
+use faultlab_core::engine::{Span, Time};
 use faultlab_core::sim::World;
 
 /// Ends a property with an error unless a condition is true. The other arguments are those of `format!`, and say what was seen.
@@ -62,6 +63,86 @@ impl Test {
         F: FnMut(&World<P>) -> bool + Clone + Send + Sync + 'static,
     {
         self.also(move || Sometimes { claim: Property::sometimes(name, claim, ""), happens: happens.clone() })
+    }
+
+    /// Demands that `holds` becomes true again and again: it may not stay false for longer than `within` while nothing goes wrong.
+    ///
+    /// That time counts only while all nodes run, and each fault or lost message starts it anew. So a system is not blamed for what it
+    /// cannot help. If no seed is healthy for so long, the property is not tested.
+    ///
+    /// ```
+    /// use faultlab::against::raft::*;
+    /// use faultlab::engine::Span;
+    ///
+    /// Test::of(&Raft)
+    ///     .scenario("duration = '5s'")
+    ///     .eventually("a-leader", "Some server leads", Span::from_secs(2), |world: &World<Msg>| world.leader().is_some())
+    ///     .as_written()
+    ///     .seeds(5)
+    ///     .check();
+    /// ```
+    pub fn eventually<P, F>(mut self, name: &'static str, claim: &'static str, within: Span, holds: F) -> Self
+    where
+        P: Protocol,
+        F: FnMut(&World<P>) -> bool + Clone + Send + Sync + 'static,
+    {
+        self.own.push(name);
+        let claim = Property::always(name, claim, "");
+        self.also(move || Eventually {
+            claim: claim.clone(),
+            within,
+            holds: holds.clone(),
+            healthy_since: None,
+            is_tested: false,
+            false_since: Some(Time::ZERO),
+        })
+    }
+}
+
+struct Eventually<F> {
+    claim: Property,
+    within: Span,
+    holds: F,
+    false_since: Option<Time>,
+    /// As of the last event. The next one may come much later, and may be a fault.
+    healthy_since: Option<Time>,
+    is_tested: bool,
+}
+
+impl<P: Protocol, F: FnMut(&World<P>) -> bool + Send> Monitor<P> for Eventually<F> {
+    fn claims(&self) -> Vec<Property> {
+        vec![self.claim.clone()]
+    }
+
+    fn memory(&self) -> Memory<'_, P> {
+        Memory::timing()
+    }
+
+    fn step(&mut self, world: &World<P>, findings: &mut Findings) {
+        self.check(world.now(), findings);
+        match heard(|| (self.holds)(world)) {
+            Ok(true) => self.false_since = None,
+            Ok(false) => _ = self.false_since.get_or_insert(world.now()),
+            Err(panic) => findings.violated(&self.claim, panic),
+        }
+        self.healthy_since = world.fault_free_since().filter(|_| world.ids().all(|node| world.is_up(node)));
+    }
+
+    fn end(&mut self, world: &World<P>, findings: &mut Findings) {
+        self.check(world.now(), findings);
+        if !self.is_tested {
+            findings.untested(self.claim.name, "no healthy period was long enough for its bound");
+        }
+    }
+}
+
+impl<F> Eventually<F> {
+    fn check(&mut self, now: Time, findings: &mut Findings) {
+        let Self { healthy_since: Some(healthy_since), false_since, within, .. } = *self else { return };
+        self.is_tested |= now > healthy_since + within;
+        if let Some(deadline) = false_since.map(|since| since.max(healthy_since) + within).filter(|it| now > *it) {
+            findings.violated(&self.claim, format!("it was still false at {deadline}, after {within} without a fault"));
+        }
     }
 }
 
