@@ -179,3 +179,39 @@ fn pairs_are_entangled_and_never_perfect() {
     .sometimes("entangled", "", |world: &World<Msg>| world.pairs().iter().any(|pair| pair.fidelity > 0.5))
     .check();
 }
+
+/// Two workers take jobs of 100 ms, so a queue that gets 5 a second empties again and again, and one that gets 30 never does.
+#[test]
+fn eventually_blames_an_overload_and_not_an_outage() {
+    use faultlab::against::queue::*;
+    use faultlab::engine::Span;
+    let test = |rate: u32, fault: &str| {
+        let load = format!("workload = {{ pace.rate = '{rate}/s', poison = '0%', flaky = '0%', keys = 1000 }}");
+        Test::of(&Queue)
+            .scenario(&format!("duration = '20s'\nconfig = {{ workers = 2, work = '100ms' }}\n{load}\n{fault}"))
+            .eventually("drains", "", Span::from_secs(6), |world: &World<Msg>| world.backlog() == 0)
+            .as_written()
+            .seeds(3)
+    };
+    test(5, "fault = [{ at = '1s', for = '8s', crash = ['w1', 'w2'] }]").check();
+    test(30, "").must_break("drains");
+}
+
+#[test]
+fn a_long_job_runs_twice_unless_its_worker_extends_the_timeout() {
+    use faultlab::against::queue::*;
+    let test = |extend_every: &str| {
+        let mut seen = std::collections::BTreeSet::new();
+        let config = format!("work = '800ms', visibility_timeout = '500ms', extend_every = '{extend_every}'");
+        Test::of(&Queue)
+            .scenario(&format!("config = {{ {config} }}\nworkload.pace.rate = '1/s'"))
+            .always("once", "", move |world: &World<Msg>| {
+                ensure!(world.just_processed().into_iter().all(|id| seen.insert(id)));
+                Ok(())
+            })
+            .as_written()
+            .seeds(3)
+    };
+    test("0s").must_break("once");
+    test("200ms").check();
+}

@@ -29,6 +29,7 @@ mod import;
 mod judge;
 mod lab;
 mod limits;
+mod measures;
 mod mistakes;
 mod new;
 mod outputs;

@@ -52,9 +52,7 @@ fn of_scenario(generator: SchemaGenerator, about: &About, own: [(&str, Schema); 
     }
     let bound =
         |about: &str| json_schema!({ "description": about, "allOf": [{ "$ref": "#/definitions/Bound" }] }).to_value();
-    let measures = about.measures().map(|measure| (measure.name.to_string(), bound(measure.about)));
-    let counters = about.counters.iter().map(|counter| (counter.name.to_string(), bound(counter.about)));
-    let names: Vec<_> = measures.chain(counters).collect();
+    let names: Vec<_> = about.quantities().map(|quantity| (quantity.name(), bound(quantity.about()))).collect();
     if let Some(bounds) = schema.pointer_mut("/definitions/Expect").and_then(Value::as_object_mut) {
         let bound = bounds.get("additionalProperties").cloned().unwrap_or_default();
         if let Some(properties) = bounds.get_mut("properties").and_then(Value::as_object_mut) {

@@ -5,7 +5,7 @@ use crate::output::{BOLD, DIM, styled};
 use crate::text::replay;
 use crate::{Context, list};
 use faultlab_check::Property;
-use faultlab_scenario::{AnyPattern, Bug, Counter, SettingInfo, SettingTable};
+use faultlab_scenario::{AnyPattern, Bug, Counter, Headline, SettingInfo, SettingTable};
 use serde::Serialize;
 use std::fmt::Write as _;
 use std::path::Path;
@@ -37,6 +37,10 @@ pub(super) fn full(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> 
     }
     let counters = pattern.counters().iter().map(|counter| [counter.name, counter.about]).collect();
     let gauges = Vec::from_iter(pattern.gauges().iter().map(|&(name, about)| [name, about]));
+    let measures = Vec::from_iter(pattern.headlines().iter().map(Headline::name)).join(", ");
+    if !measures.is_empty() {
+        out += &format!("\n{}\n  {}\n", styled(BOLD, "Measures, which [expect] can bound"), wrapped(&measures, "  "));
+    }
     for (heading, rows) in [("Counters", counters), ("Gauges, in the chart of that name", gauges)] {
         if !rows.is_empty() {
             out += &format!("\n{}\n{}", styled(BOLD, heading), Table::list().indent(2).widths(&[24]).gap(0).rows(rows));

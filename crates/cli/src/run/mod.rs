@@ -2,6 +2,7 @@
 
 pub(crate) mod ci;
 mod results;
+mod variants;
 
 pub(super) use results::CARDS;
 
@@ -14,6 +15,7 @@ use super::{Context, Exit, junit, programs, text, verify};
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::trace::{Record, RecordKind};
 use faultlab_ops::{self as ops, Control};
+use faultlab_render::charts::Course;
 use faultlab_render::text::Locale;
 use faultlab_report::timeline::{self, Interval};
 use faultlab_report::words;
@@ -122,6 +124,8 @@ struct Row {
     unpromised: Vec<(&'static str, String)>,
     /// Whether the run was found to be repeatable; passed if this was not checked.
     verified: Exit,
+    folder: Option<PathBuf>,
+    course: Option<Course>,
 }
 
 pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
@@ -158,8 +162,9 @@ pub(super) fn run(cx: &Context, arguments: &Arguments) -> super::Result {
             output::result(&table.rows(&runs(&rows)))?;
         }
     }
+    let charts = variants::write_charts(cx, &paths, &rows, arguments.png)?;
     if let Some(table) = &mut table {
-        output::result(&end(table, &rows, arguments))?;
+        output::result(&end(table, &rows, &charts, arguments))?;
     }
     Ok(exit(&rows))
 }
@@ -200,7 +205,8 @@ fn one(
     let blame = outcome.as_ref().ok().and_then(|done| text::first_blame(cx, &*done.scenario, &done.report));
     let unpromised =
         outcome.as_ref().map(|done| text::unpromised(cx, &*done.scenario, &done.report)).unwrap_or_default();
-    Ok(Row { outcome: outcome.map(|done| done.report), blame, unpromised, verified })
+    let (folder, course) = outcome.as_ref().map(|done| (done.folder.clone(), done.course.clone())).unwrap_or_default();
+    Ok(Row { outcome: outcome.map(|done| done.report), blame, unpromised, verified, folder, course })
 }
 
 fn runs(rows: &[Row]) -> Vec<Run<'_>> {
@@ -210,7 +216,7 @@ fn runs(rows: &[Row]) -> Vec<Run<'_>> {
 }
 
 /// What is printed after several runs: how many came to which verdict, and where their files are.
-fn end(table: &mut Table<'_>, rows: &[Row], arguments: &Arguments) -> String {
+fn end(table: &mut Table<'_>, rows: &[Row], charts: &[PathBuf], arguments: &Arguments) -> String {
     let runs = runs(rows);
     let total = Table::total(&runs);
     if arguments.verbose {
@@ -218,7 +224,8 @@ fn end(table: &mut Table<'_>, rows: &[Row], arguments: &Arguments) -> String {
     }
     let files = if arguments.no_files { String::new() } else { fact("Files", &arguments.out.display().to_string()) };
     let gap = if files.is_empty() { "" } else { "\n" };
-    format!("{gap}{files}{total}")
+    let chart = if let [only] = charts { fact("Chart", &only.display().to_string()) } else { String::new() };
+    format!("{gap}{files}{chart}{total}")
 }
 
 fn exit(rows: &[Row]) -> Exit {
@@ -240,6 +247,8 @@ struct Done {
     cut: Option<String>,
     /// Whether it agreed with its tape; passed if it has none.
     replayed: Exit,
+    /// What the chart of variants shows of it, if its file has any.
+    course: Option<Course>,
 }
 
 fn simulate(
@@ -264,7 +273,7 @@ fn simulate(
         files::check_results(cx, folder, |name| results::NAMES.contains(&name))?;
     }
     let options = RunOptions { seed: arguments.seed, trace: !arguments.no_files };
-    let (report, took, broken, cut) = std::thread::scope(|scope| -> super::Result<_> {
+    let (report, took, broken, cut, course) = std::thread::scope(|scope| -> super::Result<_> {
         let shown = !arguments.no_files && !arguments.no_page;
         let states = shown.then(|| scope.spawn(|| explorer::states(&*scenario, &options, arguments.window)));
         let begun = Instant::now();
@@ -282,6 +291,7 @@ fn simulate(
         }
         let broken = first_violation(&report).filter(|_| shown);
         let cut = cut(&report);
+        let course = if siblings.is_empty() { None } else { variants::course(path, &report) };
         if let Some(folder) = &folder {
             // If another scenario of this command has the same name, a link might lead to the wrong page.
             let siblings = if *folder == planned { siblings } else { &[] };
@@ -302,10 +312,10 @@ fn simulate(
             // A folder of scenarios should not keep all their traces in memory.
             report.trace = None;
         }
-        Ok((report, took, broken, cut))
+        Ok((report, took, broken, cut, course))
     })?;
     let replayed = programs::explain_stop(&*scenario);
-    Ok(Done { scenario, report, took, folder, broken, cut, replayed })
+    Ok(Done { scenario, report, took, folder, broken, cut, replayed, course })
 }
 
 /// A story that no longer fits says nothing about the system, so it does not change the verdict.

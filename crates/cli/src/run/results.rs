@@ -16,7 +16,7 @@ pub(super) const PAGE: &str = "report.html";
 pub(crate) const CARDS: &str = "failure.txt";
 
 /// Every file that a run may leave.
-pub(super) const NAMES: [&str; 21] = [
+pub(super) const NAMES: [&str; 23] = [
     "summary.json",
     "story.txt",
     "nodes.log",
@@ -38,6 +38,8 @@ pub(super) const NAMES: [&str; 21] = [
     "charts/messages.png",
     "charts/gauges.svg",
     "charts/gauges.png",
+    "charts/variants.svg",
+    "charts/variants.png",
 ];
 
 /// Writes everything that a run leaves. The page takes as long as all the rest, so it is made meanwhile.

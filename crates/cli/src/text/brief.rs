@@ -1,6 +1,7 @@
 //! A run on one screen: what broke, what was expected, the numbers that are not zero, and the verdict last, where the eye is when
 //! the command ends.
 
+use super::columns::reading;
 use super::{
     by_remark, first_blame, found, head, mark, percent, profiles, purpose, quantile, rank, reason, remark, services,
     throughput, unpromised, unpromised_line, uptime, verdict,
@@ -28,6 +29,7 @@ pub(crate) fn brief(cx: &Context, scenario: &dyn AnyScenario, report: &RunReport
     let indented = |text: String| wrapped(&text, FACT);
     let facts = [
         ("Operations", operations(report)),
+        ("Measures", indented(measures(report))),
         ("Messages", indented(messages(report))),
         ("Machines", indented(machines(report))),
         ("Counters", indented(counters(report))),
@@ -169,6 +171,12 @@ fn latency(report: &RunReport) -> String {
         (true, false) => format!("most answered at once, latency p99 {}", quantile(report, 990)),
         (false, false) => format!("latency p50 {}, p99 {}", quantile(report, 500), quantile(report, 990)),
     }
+}
+
+/// The pattern's own measures by their names in `[expect]`, unless another line has them.
+pub(super) fn measures(report: &RunReport) -> String {
+    let untold = report.measures.iter().filter(|(headline, _)| !headline.is_told(&report.stats));
+    Vec::from_iter(untold.map(|(headline, value)| format!("{} {}", headline.name(), reading(*value)))).join(", ")
 }
 
 /// What became of messages of all kinds together.

@@ -39,12 +39,12 @@ pub(crate) fn full(cx: &Context, path: &Path, scenario: &dyn AnyScenario, report
     messages(&mut out, report);
     links(&mut out, report);
     counters(&mut out, report);
-    for remark in report.stats.remarks() {
-        let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, remark.about), wrapped(&remark.text, "  "));
-    }
-    match super::profiles::in_words(cx, scenario, |kind| report.troubles.contains_key(kind)) {
-        text if text.is_empty() => {}
-        text => out += &format!("{}\n  {}\n\n", styled(BOLD, "Profile"), wrapped(&text, "  ")),
+    let remarks = report.stats.remarks().iter().map(|remark| (remark.about, remark.text.clone()));
+    let profile = super::profiles::in_words(cx, scenario, |kind| report.troubles.contains_key(kind));
+    let sections =
+        [("Measures", super::brief::measures(report))].into_iter().chain(remarks).chain([("Profile", profile)]);
+    for (heading, text) in sections.filter(|(_, text)| !text.is_empty()) {
+        let _ = writeln!(out, "{}\n  {}\n", styled(BOLD, heading), wrapped(&text, "  "));
     }
     let _ = writeln!(out, "{} {}", styled(BOLD, "Digest"), report.digest);
     let _ = writeln!(out, "{} {}", styled(BOLD, "Replay"), replay(cx, path, options));

@@ -341,7 +341,7 @@ fn remark(report: &RunReport, property: &PropertyReport, to_break: bool) -> Stri
         PropertyStatus::NeverHappened if to_break => "it never happens, as expected".into(),
         PropertyStatus::NeverHappened => "it never happened".into(),
         PropertyStatus::Unknown if property.judged.claim.name == EVERY_FAULT.name => {
-            "a fault affected no node, link or message".into()
+            report.why_unknown(EVERY_FAULT.name).unwrap_or("a fault affected no node, link or message").into()
         }
         PropertyStatus::Unknown if report.end != End::Finished => "the run stopped before this was known".into(),
         PropertyStatus::Unknown if property.judged.claim.name == LINEARIZABLE => {

@@ -1,7 +1,7 @@
 //! Several runs as a table: a row of numbers for each, and below it what broke.
 
 use super::columns::{Column, columns, fit};
-use super::{causes, setting, unpromised_in_words, verdict};
+use super::{causes, rounded, setting, unpromised_in_words, verdict};
 use crate::layout::{self, one_line, wrapped};
 use crate::numbers::{count, first_of};
 use crate::output::{BAD, BOLD, DIM, DOUBTFUL, GOOD, styled};
@@ -97,7 +97,7 @@ impl<'a> Table<'a> {
     /// Runs that are compared with each other, under a head unless the one above fits them.
     fn part(&mut self, runs: &[Run<'_>]) -> String {
         let reports: Vec<&RunReport> = runs.iter().filter_map(|run| run.report).collect();
-        let mut columns = columns(self.cx, &reports);
+        let mut columns = columns(self.cx, &reports, self.file.is_some());
         fit(&mut columns, layout::width().saturating_sub(INDENT.len() + self.width));
         let mut out = match (&self.file, runs[0].report) {
             (Some(file), Some(report)) => setting::introduction(self.cx, file, report),
@@ -170,7 +170,11 @@ impl<'a> Table<'a> {
         }
         notes.extend(unpromised_in_words(lucky).map(|text| marked(DOUBTFUL, "!", &text)));
         let is_missing = |name: &String| report.violates.contains(name);
-        let cause = |name: String| if is_missing(&name) { format!("{name} (a violation was expected)") } else { name };
+        let cause = |name: String| match report.expectations.iter().find(|bound| bound.name == name) {
+            Some(missed) => format!("{name} {}: found {}", missed.bound, rounded(missed)),
+            None if is_missing(&name) => format!("{name} (a violation was expected)"),
+            None => name,
+        };
         match (report.verdict, Vec::from_iter(causes(report).into_iter().map(cause)).join(", ")) {
             (_, causes) if causes.is_empty() => {}
             (Verdict::Fail, causes) => notes.push(marked(BAD, "✗", &causes)),

@@ -238,7 +238,7 @@ impl Scale {
 }
 
 /// The power of a thousand in which values up to `most` are written, lest their numbers take the room of the names.
-fn unit(most: u64) -> u64 {
+pub(super) fn unit(most: u64) -> u64 {
     let mut powers = std::iter::successors(Some(1_u64), |power| power.checked_mul(1_000));
     powers.find(|power| most / power < 1_000_000_000).unwrap_or(1)
 }

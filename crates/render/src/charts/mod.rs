@@ -38,11 +38,13 @@ mod sheet;
 mod sweep;
 #[cfg(test)]
 mod tests;
+mod variants;
 
 pub use capacity::{Capacity, Objective, Probes};
 pub use curves::{Curve, Curves, Known, Place};
 pub use laws::{Law, Laws, Point};
 pub use sweep::{Rate, Rates, Spread, Spreads};
+pub use variants::Course;
 
 use crate::disturbances::{Disturbance, disturbances};
 use faultlab_core::engine::metrics::Series;
@@ -150,6 +152,13 @@ fn compose_violation(found: &Found, nemesis: &[Disturbance]) -> picture::Picture
 pub fn draw_capacity(capacity: &Capacity, format: Format) -> Result<Chart, ChartError> {
     picture::register_fonts()?;
     Ok(Chart { name: "capacity", bytes: render::render("capacity", &capacity::compose(capacity), format)? })
+}
+
+/// Draws the runs of a file and its variants over each other.
+pub fn draw_variants(title: &str, origin: &str, courses: &[Course], format: Format) -> Result<Chart, ChartError> {
+    picture::register_fonts()?;
+    let picture = variants::compose(title, origin, courses);
+    Ok(Chart { name: "variants", bytes: render::render("variants", &picture, format)? })
 }
 
 pub fn draw_curves(curves: &Curves, format: Format) -> Result<Chart, ChartError> {

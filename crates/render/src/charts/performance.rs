@@ -182,7 +182,7 @@ fn amount(span: Span) -> u64 {
     span.as_nanos() / 1_000
 }
 
-fn draw_stretch(picture: &mut Picture, points: Vec<(i32, i32)>, colour: Colour, width: u32) {
+pub(super) fn draw_stretch(picture: &mut Picture, points: Vec<(i32, i32)>, colour: Colour, width: u32) {
     match points[..] {
         [] => {}
         [only] => picture.dot(only, width + 1, colour),

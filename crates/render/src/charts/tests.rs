@@ -203,6 +203,18 @@ fn no_text_overlaps_another_or_leaves_the_sheet() {
 }
 
 #[test]
+fn no_text_of_a_chart_of_variants_overlaps_another_or_leaves_the_sheet() {
+    picture::register_fonts().unwrap();
+    let course = |trace: &Trace| {
+        let series = performance::series(&Timeline::of(trace));
+        Course::of(trace.header.title.clone(), trace, &series, &Vec::from_iter(trace.gauges.iter().map(|it| it.gauge)))
+    };
+    let courses = Vec::from_iter([realistic(), ugly()].iter().map(course));
+    assert!(!courses[0].is_empty());
+    assert_well_laid_out(&variants::compose(&"long ".repeat(99), "origin", &courses));
+}
+
+#[test]
 fn the_same_trace_gives_the_same_bytes() {
     let (first, second) = (realistic(), realistic());
     assert_eq!(draw(&first, Format::Svg).unwrap(), draw(&second, Format::Svg).unwrap());

@@ -27,7 +27,7 @@ pub(super) fn nodes_named(text: &str, nodes: &[NodeInfo]) -> Vec<NodeId> {
 }
 
 /// Whether a text has this name, and not only as a part of a longer one.
-fn has(text: &str, name: &str) -> bool {
+pub(super) fn has(text: &str, name: &str) -> bool {
     text.match_indices(name).any(|(place, _)| {
         let before = text[..place].chars().next_back();
         let mut after = text[place + name.len()..].chars();

@@ -1,6 +1,7 @@
 //! How nodes stood, and what an event changed on them.
 
 use super::difference::difference;
+use super::named::has;
 use crate::words::{WIDTH, clip, wrap};
 use faultlab_check::violation::{Change, Scene};
 use faultlab_core::actor::Line;
@@ -42,7 +43,7 @@ pub(super) fn standings(scene: &Scene, seen: &str, out: &mut Formatter<'_>) -> f
     for node in servers.iter().take(NODES) {
         let down = if node.up { "" } else { ", down" };
         writeln!(out, "    {} ({}{down})", node.name, node.role)?;
-        write!(out, "{}", wrap(&standing(&node.state), "      ", LINES))?;
+        write!(out, "{}", wrap(&standing(&node.state, seen), "      ", LINES))?;
     }
     if let more @ 1.. = servers.len().saturating_sub(NODES) {
         writeln!(out, "    and {} more", count(more as u64, "node"))?;
@@ -56,10 +57,13 @@ pub(super) fn standings(scene: &Scene, seen: &str, out: &mut Formatter<'_>) -> f
     }
 }
 
-/// A state as text: what lies near the surface comes first, because it says most, and of lists only the end.
-fn standing(state: &[Line]) -> String {
+/// A state as text, of lists only the end. Entries whose keys were `seen` come first, then what lies near the surface, which says most.
+fn standing(state: &[Line], seen: &str) -> String {
+    let is_seen = |label: &str| {
+        label.rsplit_once('.').is_some_and(|(_, key)| key.contains(|it: char| it.is_ascii_digit()) && has(seen, key))
+    };
     let mut lines: Vec<&Line> = state.iter().filter(|line| !is_early(&line.label, state)).collect();
-    lines.order_by_key(|line| line.label.matches(['.', '[']).count());
+    lines.order_by_key(|line| (!is_seen(&line.label), line.label.matches(['.', '[']).count()));
     let text = lines.iter().map(|line| format!("{}: {}", line.label, line.value)).collect::<Vec<_>>().join("; ");
     if text.is_empty() { "as at the beginning".into() } else { text }
 }

@@ -1,10 +1,12 @@
 //! What is known of a pattern whatever its settings.
 
+use super::headline::Headline;
 use super::{Counter, Pattern};
 use crate::file::usual::Usual;
-use crate::tables::measure::{MEASURES, Measure};
+use crate::tables::measure::{MEASURES, Measure, Unit};
 use faultlab_check::migrate;
 use faultlab_core::actor::Protocol as _;
+use faultlab_core::sim::Stats;
 
 /// What is known of a pattern whatever its settings.
 pub(crate) struct About {
@@ -23,6 +25,7 @@ pub(crate) struct About {
     pub(crate) counters: &'static [Counter],
     pub(crate) former_properties: migrate::Table,
     own_measures: &'static [Measure],
+    pub(crate) headlines: &'static [Headline],
     pub(crate) gauges: Vec<&'static str>,
     /// The kinds of its messages; empty if they are not listed.
     pub(crate) kinds: Vec<&'static str>,
@@ -40,10 +43,59 @@ pub(crate) struct About {
     pub(crate) usual: Usual,
 }
 
+/// A number of a run that `[expect]` can bound.
+#[derive(Clone, Copy)]
+pub(crate) enum Quantity {
+    Measure(&'static Measure),
+    Counter(&'static Counter),
+    Headline(&'static Headline),
+}
+
+impl Quantity {
+    pub(crate) fn name(self) -> String {
+        match self {
+            Self::Measure(measure) => measure.name.into(),
+            Self::Counter(counter) => counter.name.into(),
+            Self::Headline(headline) => headline.name(),
+        }
+    }
+
+    pub(crate) fn about(self) -> &'static str {
+        match self {
+            Self::Measure(measure) => measure.about,
+            Self::Counter(counter) => counter.about,
+            Self::Headline(headline) => headline.label(),
+        }
+    }
+
+    pub(crate) fn unit(self) -> Unit {
+        match self {
+            Self::Measure(measure) => measure.unit,
+            Self::Counter(_) => Unit::Count,
+            Self::Headline(headline) => headline.unit(),
+        }
+    }
+
+    /// `None` if there was nothing to measure.
+    pub(crate) fn read(self, stats: &Stats) -> Option<u64> {
+        match self {
+            Self::Measure(measure) => (measure.read)(stats),
+            Self::Counter(counter) => Some(stats.note(counter.name)),
+            Self::Headline(headline) => Some(headline.read(stats)?.value.number()),
+        }
+    }
+}
+
 impl About {
-    /// The measures of every run, and its own.
-    pub(crate) fn measures(&self) -> impl Iterator<Item = &'static Measure> + use<> {
-        MEASURES.iter().chain(self.own_measures)
+    /// All that `[expect]` can bound. Of two with one name, the first counts.
+    pub(crate) fn quantities(&self) -> impl Iterator<Item = Quantity> + use<> {
+        let measures = MEASURES.iter().chain(self.own_measures).map(Quantity::Measure);
+        let headlines = self.headlines.iter().filter(|it| it.counter_name().is_none_or(|name| name != it.name()));
+        measures.chain(self.counters.iter().map(Quantity::Counter)).chain(headlines.map(Quantity::Headline))
+    }
+
+    pub(crate) fn quantity(&self, name: &str) -> Option<Quantity> {
+        self.quantities().find(|quantity| quantity.name() == name)
     }
 
     pub(crate) fn of<P: Pattern>() -> Self {
@@ -61,6 +113,7 @@ impl About {
             counters: P::counters(),
             former_properties: P::FORMER_PROPERTIES,
             own_measures: P::measures(),
+            headlines: P::HEADLINES,
             gauges: P::gauges().iter().map(|gauge| gauge.name).collect(),
             kinds: P::Protocol::kinds(),
             corruptible: P::Protocol::CORRUPTIBLE,

@@ -1,10 +1,17 @@
-//! The numbers that a pattern is about, as tables of runs show them.
+//! The measures that a pattern is about.
 
+use super::Pattern;
 use crate::tables::expect::Limit;
+use crate::tables::measure::Unit;
 use faultlab_core::engine::Span;
-use faultlab_core::sim::Stats;
+use faultlab_core::sim::{Remark, Stats, World};
 
-/// A number that tells a failure of a pattern from its cure, such as its lost writes.
+/// What the remark is about that has the last values of gauges.
+const AT_END: &str = "At the end";
+
+/// A measure that the users of a pattern ask about, such as its lost writes.
+///
+/// It is in the summary of a run, in its JSON and in tables of variants, and `[expect]` can bound it by its [name](Self::name).
 ///
 /// ```
 /// use faultlab::scenario::Headline;
@@ -12,7 +19,9 @@ use faultlab_core::sim::Stats;
 /// const HEADLINES: &[Headline] = &[
 ///     Headline::remark("lost writes", "Data", "lost").out_of("acknowledged"),
 ///     Headline::counter("blocked time", "in_doubt_us").in_units_of(faultlab::engine::Span::from_micros(1)),
+///     Headline::gauge("backlog at end", "backlog"),
 /// ];
+/// assert_eq!(HEADLINES[0].name(), "lost_writes");
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Headline {
@@ -49,6 +58,11 @@ impl Headline {
         Self { label, remark: Some(about), name, whole: None, given: None, unit: None, is_in_thousandths: false }
     }
 
+    /// The value of one of the pattern's gauges at the end of a run, added up over all nodes. Charts show how it got there.
+    pub const fn gauge(label: &'static str, name: &'static str) -> Self {
+        Self::remark(label, AT_END, name)
+    }
+
     /// The number is a part of this other counter, or of this other count of its remark.
     pub const fn out_of(self, whole: &'static str) -> Self {
         Self { whole: Some(whole), ..self.given(whole) }
@@ -79,6 +93,32 @@ impl Headline {
         self.remark.is_none().then_some(self.name)
     }
 
+    /// The gauge that it shows, if it is one.
+    pub fn gauge_name(&self) -> Option<&'static str> {
+        (self.remark == Some(AT_END)).then_some(self.name)
+    }
+
+    /// Its name in `[expect]`: that of its counter if it shows one as it is, or else its label with underscores.
+    pub fn name(&self) -> String {
+        if let Some(counter) = self.counter_name().filter(|_| self.unit.is_none() && !self.is_in_thousandths) {
+            return counter.to_owned();
+        }
+        let words = self.label.to_lowercase().replace('\'', "").replace(' ', "_");
+        if self.is_in_thousandths { words + "_thousandths" } else { words }
+    }
+
+    /// Whether a run's counters or the text of a remark say it already.
+    pub fn is_told(&self, stats: &Stats) -> bool {
+        match self.remark {
+            Some(about) => stats.remarks().iter().any(|remark| remark.about == about && !remark.text.is_empty()),
+            None => self.name() == self.name,
+        }
+    }
+
+    pub(crate) fn unit(&self) -> Unit {
+        if self.unit.is_some() { Unit::Time } else { Unit::Count }
+    }
+
     /// Its value in a run; `None` if the run made no such remark, or if the number means nothing.
     pub fn read(&self, stats: &Stats) -> Option<Reading> {
         let number = self.number(stats, self.name)?;
@@ -97,4 +137,13 @@ impl Headline {
         let Some(about) = self.remark else { return Some(stats.note(name)) };
         stats.remarks().iter().find(|remark| remark.about == about)?.counts.get(name).copied()
     }
+}
+
+/// The last values of the gauges that the headlines of a pattern show, if there are any.
+pub(crate) fn gauges_at_end<P: Pattern>(world: &World<P::Protocol>) -> Option<Remark> {
+    let mut counts = Vec::new();
+    for gauge in P::gauges().iter().filter(|gauge| P::HEADLINES.iter().any(|it| it.gauge_name() == Some(gauge.name))) {
+        counts.push((gauge.name, world.ids().filter_map(|node| (gauge.read)(world, node)).sum()));
+    }
+    (!counts.is_empty()).then(|| Remark::new(AT_END, "").with_counts(counts))
 }

@@ -7,6 +7,8 @@
 //! A table that is laid over a list of calls changes the calls that it names: `calls.payment.optional = true`. So two changes of one list
 //! do not undo each other.
 //!
+//! Any other item of a list goes by its index, as in `--set`: `fault.0.for = "1s"`.
+//!
 //! A `[[change]]` is laid over the file in the same way, and then is a part of it. TOML lets no table be opened twice, so this is the only
 //! form in which a cure or a correction can be appended to any file.
 
@@ -55,7 +57,7 @@ pub fn apply_changes(file: &mut DeTable<'_>) -> Result<(), Problem> {
             DeValue::Table(change) if ["pattern", CHANGE].iter().any(|key| change.contains_key(*key)) => {
                 return Err(wrong(at, "a change cannot have `pattern` or `change`"));
             }
-            DeValue::Table(change) => lay_over(file, change),
+            DeValue::Table(change) => lay_over(file, change)?,
             _ => return Err(wrong(at, "a change is a table of settings")),
         }
     }
@@ -87,8 +89,10 @@ pub(crate) fn take<'t>(file: &mut DeTable<'t>) -> Result<Vec<(String, DeTable<'t
         match (problem, changes.into_inner()) {
             (None, DeValue::Table(changes)) => {
                 let mut whole = file.clone();
-                lay_over(&mut whole, changes);
-                changed.push((name.into_inner().into_owned(), whole));
+                match lay_over(&mut whole, changes) {
+                    Ok(()) => changed.push((name.into_inner().into_owned(), whole)),
+                    Err(problem) => problems.push(mistake(problem, name.get_ref())),
+                }
             }
             (problem, _) => problems.push(wrong(at, problem.unwrap_or("a variant is a table"))),
         }
@@ -98,33 +102,59 @@ pub(crate) fn take<'t>(file: &mut DeTable<'t>) -> Result<Vec<(String, DeTable<'t
 }
 
 /// Changes a table, setting by setting.
-fn lay_over<'t>(table: &mut DeTable<'t>, changes: DeTable<'t>) {
+fn lay_over<'t>(table: &mut DeTable<'t>, changes: DeTable<'t>) -> Result<(), Problem> {
     for (key, value) in changes {
         let name: &str = key.get_ref();
         let mut old = table.get_mut(name);
         let is_of_calls = old.as_mut().zip(value.get_ref().as_table()).is_some_and(|(old, new)| names_calls(old, new));
         match (old, value.get_ref()) {
-            (Some(old), DeValue::Table(changes)) if old.get_ref().is_table() => lay_over_item(old, changes),
+            (Some(old), DeValue::Table(changes)) if old.get_ref().is_table() => lay_over_item(old, changes)?,
             (Some(old), DeValue::Table(changes)) if is_of_calls => {
                 for (name, changes) in changes {
                     let changes = changes.get_ref().as_table().expect("`names_calls` has checked it");
-                    calls_to(old, name.get_ref()).into_iter().for_each(|call| lay_over_item(call, changes));
+                    calls_to(old, name.get_ref()).into_iter().try_for_each(|call| lay_over_item(call, changes))?;
                 }
+            }
+            (Some(old), DeValue::Table(changes)) if old.get_ref().is_array() && has_indices(changes) => {
+                lay_over_list(name, old, changes)?;
             }
             (_, DeValue::String(text)) if text.is_empty() => drop(table.remove(name)),
             _ => drop(table.insert(key, value)),
         }
     }
+    Ok(())
+}
+
+fn has_indices(changes: &DeTable<'_>) -> bool {
+    !changes.is_empty() && changes.keys().all(|key| key.get_ref().parse::<usize>().is_ok())
+}
+
+/// Changes the items of a list by their indices. These are the file's own, even if an earlier item is removed.
+fn lay_over_list<'t>(name: &str, list: &mut Spanned<DeValue<'t>>, changes: &DeTable<'t>) -> Result<(), Problem> {
+    let DeValue::Array(items) = list.get_mut() else { return Ok(()) };
+    let mut by_index = DeTable::new();
+    for (index, item) in items.iter().enumerate() {
+        by_index.insert(Spanned::new(item.span(), index.to_string().into()), item.clone());
+    }
+    if let Some(index) = changes.keys().find(|index| !by_index.contains_key(index.get_ref().as_ref())) {
+        let message = format!("`{name}` is a list of {}, so it has no item {}", items.len(), index.get_ref());
+        let help = format!("count its items from 0, or write the whole list: {name} = [...]");
+        return Err(Problem::new(index.span(), message, help));
+    }
+    lay_over(&mut by_index, changes.clone())?;
+    *items = (0..items.len()).filter_map(|index| by_index.remove(index.to_string().as_str())).collect();
+    Ok(())
 }
 
 /// Changes a table, or a call that is only a name so far.
-fn lay_over_item<'t>(item: &mut Spanned<DeValue<'t>>, changes: &DeTable<'t>) {
+fn lay_over_item<'t>(item: &mut Spanned<DeValue<'t>>, changes: &DeTable<'t>) -> Result<(), Problem> {
     if item.get_ref().is_str() {
         let to = (Spanned::new(item.span(), "to".into()), item.clone());
         *item.get_mut() = DeValue::Table([to].into_iter().collect());
     }
-    if let DeValue::Table(table) = item.get_mut() {
-        lay_over(table, changes.clone());
+    match item.get_mut() {
+        DeValue::Table(table) => lay_over(table, changes.clone()),
+        _ => Ok(()),
     }
 }
 

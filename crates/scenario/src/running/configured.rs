@@ -11,6 +11,7 @@ use crate::pattern::about::About;
 use crate::pattern::added::Added;
 use crate::pattern::class::Class;
 use crate::pattern::gauge::Watch;
+use crate::pattern::headline::gauges_at_end;
 use crate::pattern::premises::Premises;
 use crate::pattern::settings::{NoSettings, SettingProblem, Settings};
 use crate::pattern::tradeoff::Tradeoff;
@@ -229,6 +230,7 @@ impl<P: Pattern> AnyConfigured for Configured<P> {
             watch: if is_watched { Some(Watch::new(P::gauges(), P::is_summed, &world)) } else { None },
             observer: if graph { P::graph_observer(&self.config, &self.load, &world) } else { None },
             painter: if is_traced { P::drawing(&self.config, &self.load, &world) } else { None },
+            gauges_at_end: gauges_at_end::<P>,
         };
         simulation::run(run, world, onlookers, keep)
     }

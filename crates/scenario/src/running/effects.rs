@@ -8,8 +8,11 @@ use crate::faults::table::FaultTable;
 use crate::faults::times::begin_times;
 use crate::file::Scenario;
 use faultlab_check::{Judged, Kind, Property, PropertyStatus};
-use faultlab_core::engine::Span;
+use faultlab_core::engine::trace::NodeInfo;
+use faultlab_core::engine::{Span, Text};
 use faultlab_core::sim::FaultEffect;
+use faultlab_core::sim::fault::Targets;
+use faultlab_core::text;
 
 /// The property that every scenario with faults is checked for.
 pub const EVERY_FAULT: Property = Property {
@@ -18,6 +21,9 @@ pub const EVERY_FAULT: Property = Property {
     why: "A test whose fault affects nothing passes for the wrong reason.",
     kind: Kind::Sometimes,
 };
+
+/// How many servers a hint names.
+const MAX_NAMES: usize = 12;
 
 /// A fault of the file, and how often it had an effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,6 +80,23 @@ pub(super) fn reports(file: &Scenario, mut effects: impl Iterator<Item = FaultEf
         Some(FaultReport { name: fault.kinds().next()?.name, at: fault.at, begun, struck_nobody })
     };
     file.fault.iter().filter_map(report).collect()
+}
+
+/// Says how else to select servers, if a fault has affected nothing and selects them by a role. Roles may depend on the settings.
+pub(super) fn missing_role(file: &Scenario, faults: &[FaultReport], nodes: &[NodeInfo]) -> Option<Text> {
+    let reported = file.fault.iter().filter(|fault| !fault.is_removed()).zip(faults);
+    let idle = reported.filter(|(_, report)| report.is_idle()).map(|(fault, _)| fault);
+    let mut selectors = idle.flat_map(|fault| fault.kinds().flat_map(move |kind| kind.whom.selectors(fault)));
+    let role =
+        selectors.find_map(|(_, who)| if let Targets::Role(role) = &who.0 { Some(role.clone()) } else { None })?;
+    let mut names = Vec::from_iter(nodes.iter().filter(|node| !node.client).map(|node| node.name.as_str()));
+    if names.len() > MAX_NAMES {
+        names.splice(MAX_NAMES.., ["…"]);
+    }
+    Some(text!(
+        "a fault affected no node, link or message. If no server had the role {role} then, select servers by name: {}",
+        names.join(", ")
+    ))
 }
 
 /// The property's status, if the scenario has faults. A fault without a target leaves open what it would have done.

@@ -72,9 +72,8 @@ pub(super) fn weigh(judged: Judged, file: &Scenario) -> PropertyReport {
 
 pub(super) fn bounds(file: &Scenario, about: &About, stats: &Stats, end: End) -> Vec<Expectation> {
     let weigh = |(name, bound): &(String, Bound)| {
-        let measure = about.measures().find(|measure| measure.name == name);
-        let (actual, unit) = match measure {
-            Some(measure) => ((measure.read)(stats), measure.unit),
+        let (actual, unit) = match about.quantity(name) {
+            Some(quantity) => (quantity.read(stats), quantity.unit()),
             None => (Some(stats.note(name)), Unit::Count),
         };
         let status = match actual {

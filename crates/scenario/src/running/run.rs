@@ -4,7 +4,7 @@ use super::blueprint::Blueprint;
 use super::configured::AnyConfigured;
 use super::controls;
 use super::cutoff::Cutoff;
-use super::effects::{self, DrawnFault, FaultReport};
+use super::effects::{self, DrawnFault, EVERY_FAULT, FaultReport};
 use super::expectations::{Expectation, PropertyReport, Status, bounds, leave_out_checks_of_test, verdict, weigh};
 use super::failures::failures;
 use super::hangs;
@@ -14,6 +14,7 @@ use super::untested::note_untested;
 use crate::file::Scenario;
 use crate::pattern::about::About;
 use crate::pattern::gauge::GaugeReport;
+use crate::pattern::headline::{Headline, Reading};
 use faultlab_check::{Judged, Observations, PropertyStatus, Verdict, Violation};
 use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{Header, Record, RecordId, RecordKind, Recorder, Sink, Trace, Track};
@@ -77,6 +78,8 @@ pub struct RunReport {
     pub drawing: Option<Drawing>,
     /// The counters that the pattern can note, with zeros.
     pub counters: BTreeMap<&'static str, u64>,
+    /// The pattern's own measures, without those that mean nothing in this run.
+    pub measures: Vec<(Headline, Reading)>,
     /// The digest of the run.
     pub digest: Digest,
     /// For each fault of the timetable the names of its targets, in groups, if a trace was kept.
@@ -177,6 +180,9 @@ fn report(file: &Scenario, settings: &dyn AnyConfigured, about: &About, run: &Bl
     }
     note_untested(file, settings, &mut ran);
     let faults = effects::reports(file, ran.fault_effects.iter().copied());
+    ran.observations
+        .unknown
+        .extend(effects::missing_role(file, &faults, &run.nodes).map(|why| (EVERY_FAULT.name, why)));
     let mut judged: Vec<_> = ran.judged.into_iter().chain(effects::judged(&faults)).collect();
     if file.is_regression {
         leave_out_checks_of_test(file, &mut judged, &mut ran.observations);
@@ -198,6 +204,7 @@ fn report(file: &Scenario, settings: &dyn AnyConfigured, about: &About, run: &Bl
         faults,
         nemesis: Vec::new(),
         counters: zeros.chain(ran.stats.notes()).collect(),
+        measures: about.headlines.iter().filter_map(|it| Some((*it, it.read(&ran.stats)?))).collect(),
         digest: ran.digest,
         struck: Vec::new(),
         troubles: troubles::of(file, &run.faults, &ran.fault_effects, &ran.stats),

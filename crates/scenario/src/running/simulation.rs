@@ -11,7 +11,7 @@ use faultlab_core::engine::digest::Digest;
 use faultlab_core::engine::trace::{Record, RecordId, RecordKind, Recorder, Sink, Track};
 use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::workload::{Asking, Load};
-use faultlab_core::sim::{Cluster, End, FaultEffect, Setup, Stats, World};
+use faultlab_core::sim::{Cluster, End, FaultEffect, Remark, Setup, Stats, World};
 use faultlab_history::history::History;
 use faultlab_report::drawing::Drawing;
 use faultlab_report::graph::CallGraph;
@@ -72,6 +72,7 @@ pub(super) struct Onlookers<P: Protocol> {
     pub(super) watch: Option<Watch<P>>,
     pub(super) observer: Option<Box<dyn Observer<P, CallGraph>>>,
     pub(super) painter: Option<Box<dyn Observer<P, Drawing>>>,
+    pub(super) gauges_at_end: fn(&World<P>) -> Option<Remark>,
 }
 
 /// [`Pattern::unsettled`](crate::Pattern::unsettled).
@@ -139,7 +140,7 @@ pub(super) fn add_monitors<P: Protocol>(
 
 /// Runs a world to its end.
 pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: Onlookers<P>, keep: Keep) -> Ran {
-    let Onlookers { monitors, mut watch, mut observer, mut painter } = onlookers;
+    let Onlookers { monitors, mut watch, mut observer, mut painter, gauges_at_end } = onlookers;
     if painter.is_some() {
         world.keep_last_exchange();
     }
@@ -184,7 +185,10 @@ pub(super) fn run<P: Protocol>(run: &Blueprint, mut world: World<P>, onlookers: 
         }
     }
     let history = if keep == Keep::Nothing { None } else { judge.history().cloned() };
-    let (judged, remarks, observations) = judge.conclude(&world);
+    let (judged, mut remarks, observations) = judge.conclude(&world);
+    if world.end() == Some(End::Finished) {
+        remarks.extend(gauges_at_end(&world));
+    }
     let recorder = world.sink_mut::<Recorder>().map(|recorder| std::mem::replace(recorder, Recorder::new(0)));
     let kept = recorder.map(|recorder| Kept {
         recorder,

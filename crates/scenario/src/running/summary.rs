@@ -6,7 +6,9 @@ use super::effects::{DrawnFault, FaultReport};
 use super::expectations::{Expectation, PropertyReport, Status};
 use super::run::RunReport;
 use crate::pattern::gauge::GaugeReport;
+use crate::pattern::headline::{Headline, Reading};
 use crate::pattern::purpose::Purpose;
+use crate::tables::expect::Limit;
 use faultlab_check::PropertyStatus;
 use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::{End, KindCounts};
@@ -43,6 +45,8 @@ pub struct Summary {
     pub nemesis: Vec<DrawnSummary>,
     pub messages: BTreeMap<&'static str, MessageSummary>,
     pub counters: BTreeMap<&'static str, u64>,
+    /// The pattern's own measures, by their names in `[expect]`. The name of a length of time ends in `_ns`.
+    pub measures: BTreeMap<String, u64>,
     /// What each gauge of each node came to, by gauge and node, if a trace was kept.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub gauges: BTreeMap<&'static str, BTreeMap<String, GaugeSummary>>,
@@ -56,6 +60,11 @@ pub struct GaugeSummary {
     least: u64,
     most: u64,
     changes: u64,
+}
+
+fn measure((headline, reading): &(Headline, Reading)) -> (String, u64) {
+    let unit = if matches!(reading.value, Limit::Time(_)) { "_ns" } else { "" };
+    (headline.name() + unit, reading.value.number())
 }
 
 /// The reports by gauge and node.
@@ -311,6 +320,7 @@ impl From<&RunReport> for Summary {
             nemesis: report.nemesis.iter().map(DrawnSummary::from).collect(),
             messages: messages.collect(),
             counters: report.counters.clone(),
+            measures: report.measures.iter().map(measure).collect(),
             gauges: gauges(&report.gauges),
         }
     }

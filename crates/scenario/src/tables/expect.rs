@@ -68,6 +68,17 @@ pub enum Limit {
     Share(Share),
 }
 
+impl Limit {
+    /// A count, nanoseconds, or parts per million.
+    pub fn number(self) -> u64 {
+        match self {
+            Self::Count(count) => count,
+            Self::Time(span) => span.as_nanos(),
+            Self::Share(share) => share.as_ppm().into(),
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Relation {
     Less,
@@ -85,11 +96,7 @@ impl Bound {
 
     /// The least and the most that it allows, unless that is nothing.
     fn range(&self) -> Option<[u64; 2]> {
-        let limit = match self.limit {
-            Limit::Count(count) => count,
-            Limit::Time(span) => span.as_nanos(),
-            Limit::Share(share) => u64::from(share.as_ppm()),
-        };
+        let limit = self.limit.number();
         Some(match self.relation {
             Relation::Less => [0, limit.checked_sub(1)?],
             Relation::AtMost => [0, limit],

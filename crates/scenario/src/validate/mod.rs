@@ -210,13 +210,10 @@ fn expectations(file: &Scenario, properties: Option<Vec<&str>>, about: &About, f
         }
     }
     for (name, bound) in &file.expect.bounds {
-        let measure = about.measures().find(|measure| measure.name == name).map(|measure| measure.unit);
-        let counter = about.counters.iter().any(|counter| counter.name == name).then_some(Unit::Count);
-        let Some(unit) = measure.or(counter) else {
+        let Some(unit) = about.quantity(name).map(|quantity| quantity.unit()) else {
+            let names = Vec::from_iter(about.quantities().map(|quantity| quantity.name()));
             let known: Vec<&str> =
-                about.measures().map(|m| m.name).chain(about.counters.iter().map(|c| c.name)).collect();
-            let known =
-                known.into_iter().chain(["settle", "settles_within", "violates", "ignores"]).collect::<Vec<_>>();
+                names.iter().map(String::as_str).chain(["settle", "settles_within", "violates", "ignores"]).collect();
             let message = format!("unknown expectation `{name}`");
             found.add(&["expect", name], message, help_for("names", name, known));
             continue;

@@ -172,8 +172,12 @@ impl Pattern for Lock {
         "clients-keep-to-their-leases",
         "servers-answer-as-configured",
     ];
-    const HEADLINES: &'static [Headline] =
-        &[Headline::counter("fenced off", "rejections"), Headline::counter("lost leases", "leases_lost")];
+    const HEADLINES: &'static [Headline] = &[
+        Headline::remark("lost additions", "Lock", "lost").out_of("written"),
+        Headline::counter("fenced off", "rejections"),
+        Headline::counter("lost leases", "leases_lost"),
+        Headline::remark("max holders", "Lock", "max_holders"),
+    ];
     const TIMEOUTS: &'static [&'static str] = &["lease", "retry", "give_up"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {

@@ -3,7 +3,7 @@
 use super::client::Client;
 use super::message::{Answer, Change, LOCK, Msg, STORAGE, Token};
 use super::server::LockService;
-use faultlab_check::{Findings, Memory, Monitor, Property, Task};
+use faultlab_check::{Findings, Memory, Monitor, Property, Remark, Task};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
@@ -42,12 +42,18 @@ const ADDED: Property = Property::sometimes(
 pub struct Exclusion {
     clients: Vec<NodeId>,
     granted: Token,
+    /// The most clients that have trusted their leases at the same time.
+    max_holders: u64,
 }
 
 impl Exclusion {
     /// Watches so many clients, which come after the two servers.
     pub fn new(clients: u32) -> Self {
-        Self { clients: (0..clients).map(|client| NodeId(STORAGE.0 + 1 + client)).collect(), granted: 0 }
+        Self {
+            clients: (0..clients).map(|client| NodeId(STORAGE.0 + 1 + client)).collect(),
+            granted: 0,
+            max_holders: 0,
+        }
     }
 }
 
@@ -231,8 +237,9 @@ impl Monitor<Msg> for Exclusion {
                 client => {
                     let Some(token) = holds(world, client) else { continue };
                     let others = self.clients.iter().filter(|other| **other != client);
-                    let other = others.filter_map(|other| Some((other, holds(world, *other)?))).next();
-                    if let Some((other, with)) = other {
+                    let mut others = others.filter_map(|other| Some((other, holds(world, *other)?)));
+                    self.max_holders = self.max_holders.max(1 + others.clone().count() as u64);
+                    if let Some((other, with)) = others.next() {
                         let name = |node: NodeId| &world.info(node).name;
                         let (one, other) = (name(client), name(*other));
                         let text = text!("{one} trusts token {token}, and {other} trusts token {with}");
@@ -253,6 +260,10 @@ impl Monitor<Msg> for Exclusion {
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let disk = world.confirmed(STORAGE);
+        let lost = disk.writes.saturating_sub(disk.number);
+        let counts = [("max_holders", self.max_holders), ("lost", lost), ("written", disk.writes)];
+        findings.remark(Remark::new("Lock", "").with_counts(counts));
         if self.clients.len() == 1 {
             findings.untested(ALONE.name, "there is only one client");
         }

@@ -3,6 +3,7 @@
 use faultlab_core::actor::{Durable, Protocol};
 use faultlab_core::engine::ordered::OrderedMap;
 use serde::Deserialize;
+use std::fmt;
 
 /// One instance of Paxos, independent of all others.
 pub(super) type Slot = u64;
@@ -45,10 +46,18 @@ pub struct Propose {
 }
 
 /// What an acceptor keeps of one slot. A proposer keeps only its last ballot, in `promised`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Record {
     pub(super) promised: Ballot,
     pub(super) accepted: Option<Proposal>,
+}
+
+/// One phrase, so that a state has one line for each slot.
+impl fmt::Debug for Record {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "ballot {}", self.promised)?;
+        self.accepted.map_or(Ok(()), |Proposal { ballot, value }| write!(f, " with {value} accepted in {ballot}"))
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -104,7 +104,11 @@ impl Pattern for Paxos {
     const ROLES: &'static [&'static str] = &["acceptor"];
     const CLIENTS_FAIL: bool = true;
     const CLOCKS_STEP: bool = true;
-    const HEADLINES: &'static [Headline] = &[Headline::counter("ballots", "ballots")];
+    const HEADLINES: &'static [Headline] = &[
+        Headline::remark("conflicting slots", "Slots", "conflicts"),
+        Headline::counter("ballots", "ballots"),
+        Headline::remark("chosen slots", "Slots", "chosen"),
+    ];
     const TIMEOUTS: &'static [&'static str] = &["timeout", "backoff"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {

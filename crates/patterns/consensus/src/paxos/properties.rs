@@ -1,13 +1,15 @@
 //! What consensus promises. The monitor counts the votes on the acceptors' disks, whether a proposer hears of them or not.
 
-use super::message::{Msg, Proposal, Propose, Record, Slot};
-use faultlab_check::{Findings, Memory, Monitor, Property};
+use super::message::{Ballot, Msg, Proposal, Propose, Record, Slot};
+use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
 use faultlab_core::actor::OpId;
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::{OrderedMap, OrderedSet};
+use faultlab_core::engine::trace::RecordId;
 use faultlab_core::sim::World;
 use faultlab_core::text;
+use std::hash::{Hash, Hasher};
 
 const AGREEMENT: Property = Property::always(
     "only-one-value-is-chosen",
@@ -61,16 +63,29 @@ impl Tally {
     }
 }
 
-#[derive(Clone, Hash)]
+#[derive(Clone)]
 pub(super) struct Consensus {
     tally: Tally,
     proposed: OrderedMap<Slot, OrderedSet<char>>,
     open: OrderedMap<OpId, Slot>,
+    /// The event that chose the first value of each slot, and its ballot. They only explain a violation.
+    first: OrderedMap<Slot, (RecordId, Ballot)>,
+}
+
+impl Hash for Consensus {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.tally, &self.proposed, &self.open).hash(state);
+    }
 }
 
 impl Consensus {
     pub(super) fn new(acceptors: u32) -> Self {
-        Self { tally: Tally::new(acceptors), proposed: OrderedMap::new(), open: OrderedMap::new() }
+        Self {
+            tally: Tally::new(acceptors),
+            proposed: OrderedMap::new(),
+            open: OrderedMap::new(),
+            first: OrderedMap::new(),
+        }
     }
 }
 
@@ -86,9 +101,11 @@ impl Monitor<Msg> for Consensus {
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
         for (slot, Proposal { ballot, value }) in self.tally.count(world) {
             findings.reached(&PROGRESS);
+            let (record, earlier) = *self.first.entry(slot).or_insert((world.last_record(), ballot));
             if let Some([first, _, ..]) = self.tally.chosen.get(&slot).map(Vec::as_slice) {
-                let text = text!("ballot {ballot} chooses {value} for slot {slot}, for which {first} was chosen");
-                findings.violated(&AGREEMENT, text);
+                let text =
+                    text!("ballot {ballot} chooses {value} for slot {slot}, for which ballot {earlier} chose {first}");
+                findings.broken_against(AGREEMENT.name, record, text);
             }
         }
         for event in world.history() {
@@ -116,6 +133,9 @@ impl Monitor<Msg> for Consensus {
     }
 
     fn end(&mut self, _: &World<Msg>, findings: &mut Findings) {
+        let chosen = self.tally.chosen.len() as u64;
+        let conflicts = self.tally.chosen.values().filter(|values| values.len() > 1).count() as u64;
+        findings.remark(Remark::new("Slots", "").with_counts([("chosen", chosen), ("conflicts", conflicts)]));
         let is_contested = |slot| self.proposed.get(slot).is_some_and(|values| values.len() > 1);
         if !self.tally.chosen.keys().any(is_contested) {
             findings.untested(AGREEMENT.name, "no value was chosen for a slot with two proposed values");

@@ -27,7 +27,7 @@ pub(super) type Round = u32;
 pub enum Msg {
     /// `SET key value NX PX ttl`.
     Set(Value),
-    /// A script: if the key has this value, its TTL begins again.
+    /// A script: if the key has this value, its TTL begins again. With `extend_or_set`, a missing key is set.
     Extend(Value, Round),
     /// A script: if the key has this value, it is deleted.
     Delete(Value),

@@ -61,6 +61,8 @@ faultlab_scenario::settings! {
         timeout: Span = Span::from_millis(50), from Span::from_millis(1), sweep [50, 200].map(Span::from_millis);
         /// How long it waits before it tries again. A range keeps clients from splitting the servers among them again and again.
         retry: SpanRange = SpanRange::new(Span::from_millis(20), Span::from_millis(100)), from SpanRange::exactly(Span::from_millis(1));
+        /// Whether an extension sets the key again on a server that has none, such as one that has restarted without persistence.
+        extend_or_set: bool = false, sweep [false, true];
         /// A bug to plant: `faultlab explain redlock` lists them.
         #[serde(skip_serializing_if = "Option::is_none")]
         bug: Option<Bug> = None;
@@ -142,7 +144,11 @@ impl Pattern for Redlock {
     const AIMS: &'static [&'static str] = &["primary"];
     const CLIENTS_FAIL: bool = true;
     const WORKS: bool = true;
-    const HEADLINES: &'static [Headline] = &[Headline::counter("retries", "retries")];
+    const HEADLINES: &'static [Headline] = &[
+        Headline::remark("max holders", "Lock", "max_holders"),
+        Headline::remark("stale writes", "Lock", "stale_writes"),
+        Headline::counter("retries", "retries"),
+    ];
     const TIMEOUTS: &'static [&'static str] = &["ttl", "restart_delay", "timeout"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {

@@ -2,7 +2,7 @@
 
 use super::client::Client;
 use super::message::{Answer, Msg, Value};
-use faultlab_check::{Findings, Memory, Monitor, Property};
+use faultlab_check::{Findings, Memory, Monitor, Property, Remark};
 use faultlab_core::actor::history::HistoryEvent;
 use faultlab_core::engine::NodeId;
 use faultlab_core::engine::ordered::OrderedMap;
@@ -36,6 +36,9 @@ pub(super) struct Exclusion {
     grants: OrderedMap<NodeId, Value>,
     /// The client that has got the lock last.
     latest: Option<NodeId>,
+    /// The most clients that have trusted the lock at the same time.
+    max_holders: u64,
+    stale_writes: u64,
 }
 
 impl Monitor<Msg> for Exclusion {
@@ -48,7 +51,8 @@ impl Monitor<Msg> for Exclusion {
     }
 
     fn step(&mut self, world: &World<Msg>, findings: &mut Findings) {
-        for value in trusted(world) {
+        for (holders, value) in (1..).zip(trusted(world)) {
+            self.max_holders = self.max_holders.max(holders);
             if self.grants.insert(value.client, value) != Some(value) {
                 self.latest = Some(value.client);
             }
@@ -63,11 +67,14 @@ impl Monitor<Msg> for Exclusion {
             if let Some(other) = self.latest.filter(|latest| latest != client) {
                 let text = text!("{} writes, but {} has got the lock since", world.name(*client), world.name(other));
                 findings.violated(&NO_STALE_WRITE, text);
+                self.stale_writes += 1;
             }
         }
     }
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
+        let counts = [("max_holders", self.max_holders), ("stale_writes", self.stale_writes)];
+        findings.remark(Remark::new("Lock", "").with_counts(counts));
         if world.ids().all(|node| world.node(node).disk().epoch == 0) {
             findings.observations().harmless_settings.push("mode");
         }

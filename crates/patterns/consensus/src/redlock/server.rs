@@ -88,6 +88,9 @@ impl Actor<Msg> for Server {
             Msg::Set(value) if current.is_none() => self.grant(value, 0, ctx),
             Msg::Set(value) => ctx.send(from, Msg::Nil(value, 0)),
             Msg::Extend(value, round) if current == Some(value) => self.grant(value, round, ctx),
+            Msg::Extend(value, round) if current.is_none() && self.config.extend_or_set => {
+                self.grant(value, round, ctx)
+            }
             Msg::Extend(value, round) => ctx.send(from, Msg::Nil(value, round)),
             Msg::Delete(value) if current == Some(value) => self.store(None, ctx),
             Msg::Delete(_) if self.config.bug == Some(Bug::PlainDel) => self.store(None, ctx),

@@ -32,7 +32,12 @@ impl App {
     fn enter(&mut self, op: OpId, key: Key, stage: Stage, ctx: &mut Context<Msg>) {
         self.open.insert(op, (key, stage));
         match stage {
-            Stage::LookingUp { .. } => ctx.send(CACHE, Msg::Get { op, key }),
+            Stage::LookingUp { .. } => {
+                ctx.send(CACHE, Msg::Get { op, key });
+                if let Some(patience) = self.config.fall_back_after {
+                    ctx.arm(Timer::FallBack(op), patience);
+                }
+            }
             Stage::Loading { .. } => ctx.send(DATABASE, Msg::Select { op, key }),
             Stage::Deleting => ctx.send(CACHE, Msg::Delete { op, key }),
             Stage::Writing => ctx.send(DATABASE, Msg::Update { op, key }),
@@ -75,6 +80,10 @@ impl Actor<Msg> for App {
             return;
         };
         let Some(&(key, stage)) = self.open.get(&op) else { return };
+        // A cache that says "wait" has answered too.
+        if self.config.fall_back_after.is_some() && matches!(stage, Stage::LookingUp { .. }) {
+            ctx.disarm(Timer::FallBack(op));
+        }
         match (message, stage) {
             (Msg::Hit { version, .. }, Stage::LookingUp { .. }) => self.finish(op, Answer::Read { key, version }, ctx),
             (Msg::Miss { lease, .. }, Stage::LookingUp { .. }) => self.enter(op, key, Stage::Loading { lease }, ctx),
@@ -105,9 +114,14 @@ impl Actor<Msg> for App {
                     self.enter(op, key, Stage::LookingUp { waits: waits + 1 }, ctx);
                 }
             }
+            Timer::FallBack(op) => {
+                if let Some(&(key, Stage::LookingUp { .. })) = self.open.get(&op) {
+                    self.enter(op, key, Stage::Loading { lease: None }, ctx);
+                }
+            }
             Timer::Timeout(op) => self.finish(op, Answer::TimedOut, ctx),
             Timer::DeleteAgain(op, key) => ctx.send(CACHE, Msg::Delete { op, key }),
-            Timer::Expire(_) | Timer::Poll => {}
+            Timer::Expire(_) | Timer::Poll | Timer::Replicated(_) => {}
         }
     }
 

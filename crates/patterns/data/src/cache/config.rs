@@ -52,6 +52,11 @@ faultlab_scenario::settings! {
         retry: Span = Span::from_millis(50), from Span::from_millis(1), to HOUR, sweep [20, 50].map(Span::from_millis);
         /// How long an operation may take, and how long a lease lasts.
         timeout: Span = Span::from_secs(1), from Span::from_millis(10), to HOUR;
+        /// Readers that miss ask a replica of the database, which has each write this much later. With "0s" they ask the database itself.
+        replica_lag: Span = Span::ZERO, to HOUR;
+        /// A reader asks the database if the cache has not answered within this time. Default: it waits until its `timeout`, and fails.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        fall_back_after: Option<Span> = None, sweep [None, None, Some(Span::from_millis(30))];
         /// A bug to plant: `faultlab explain cache` lists them.
         #[serde(skip_serializing_if = "Option::is_none")]
         bug: Option<Bug> = None;

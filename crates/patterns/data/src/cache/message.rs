@@ -101,6 +101,10 @@ pub enum Timer {
     DeleteAgain(OpId, Key),
     /// Change capture: read the log.
     Poll,
+    /// Application: the cache has not answered a lookup in time.
+    FallBack(OpId),
+    /// Database: the replica has this write.
+    Replicated(OpId),
 }
 
 /// What the application is asked to do.

@@ -16,9 +16,9 @@ mod tradeoffs;
 pub use config::{Bug, Config, Load, OnWrite};
 
 use faultlab_check::{Monitor, Service};
-use faultlab_core::engine::Share;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::{
@@ -68,6 +68,7 @@ impl Pattern for Cache {
         Headline::remark("stale reads", "Cache", "stale").out_of("reads"),
         Headline::counter("database reads", "database_reads"),
         Headline::remark("busiest second", "Cache", "peak"),
+        Headline::remark("longest stale", "Old values", "longest_ns").in_units_of(Span::from_nanos(1)),
     ];
     const TIMEOUTS: &'static [&'static str] = &["retry", "timeout", "max_stale"];
 
@@ -78,7 +79,7 @@ impl Pattern for Cache {
 
     fn cluster(config: &Config, load: &Load) -> Cluster<Msg> {
         let mut cluster = Cluster::new();
-        cluster.server("database", database::Database { rows: config.rows });
+        cluster.server("database", database::Database::new(config));
         cluster.server("cache", store::Store::new(config));
         if config.capture {
             cluster.server("capture", capture::Capture { config: config.clone() });

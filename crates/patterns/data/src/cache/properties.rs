@@ -91,9 +91,9 @@ impl Monitor<Msg> for Staleness {
 
     fn end(&mut self, world: &World<Msg>, findings: &mut Findings) {
         self.judge(world, findings);
-        if !self.longest.is_zero() {
-            findings.remark(Remark::new("Old values", format!("stayed in the cache for up to {}", self.longest)));
-        }
+        let text = (!self.longest.is_zero()).then(|| format!("stayed in the cache for up to {}", self.longest));
+        let remark = Remark::new("Old values", text.unwrap_or_default());
+        findings.remark(remark.with_counts([("longest_ns", self.longest.as_nanos())]));
         let is_short = world.longest_fault_free() <= self.allowed(world);
         if world.confirmed(DATABASE).log.is_empty() {
             findings.untested(LEAVES.name, "no row was written");

@@ -19,6 +19,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
         Tradeoff::when(lives_long && !config.capture, &["capture"])
             .gives_up(STALE, "nothing makes up for a delete that is lost, missing or too early")
             .cure("capture = true; or a `ttl` and `jitter` whose sum is within `max_stale`"),
+        Tradeoff::when(
+            !config.replica_lag.is_zero() && config.replica_lag + config.ttl + config.jitter > config.max_stale,
+            &["replica_lag"],
+        )
+        .gives_up(STALE, "after the last delete, a reader can store the old value of a replica")
+        .cure("replica_lag = \"0s\"; a `second_delete` that is longer than the lag helps too, unless it is lost"),
         Tradeoff::when(lives_long && config.capture && config.retry > config.max_stale, &["retry", "max_stale"])
             .gives_up(STALE, "change capture reads the log too rarely")
             .cure("a `retry` within `max_stale`"),

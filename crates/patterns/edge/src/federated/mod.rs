@@ -56,9 +56,6 @@ const MEASURES: &[Measure] = &[
     Measure::share("worst_recall", "The same for the rows of its worst class", |stats| {
         Some(remarked(stats, "Model", "worst_recall_percent")? * 10_000)
     }),
-    Measure::time("time_to_target", "When a model first reached the `target`", |stats| {
-        Some(MILLISECOND.times(remarked(stats, "Target", "ms")?).as_nanos())
-    }),
 ];
 
 /// Clients times the weights of a model. A run holds about three copies for each client, which then take 700 MB.
@@ -170,7 +167,7 @@ impl Pattern for Federated {
     const STAY_DOWN: &'static [&'static str] = &["training"];
     const SELF_CHECKS: &'static [&'static str] = &["late-clients-catch-up"];
     const HEADLINES: &'static [Headline] = &[
-        Headline::remark("to target", "Target", "ms").in_units_of(MILLISECOND),
+        Headline::remark("time to target", "Target", "ms").in_units_of(MILLISECOND),
         Headline::remark("right", "Model", "right").out_of("tested"),
         Headline::counter("models", "models"),
     ];

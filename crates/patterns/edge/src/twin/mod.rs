@@ -28,11 +28,10 @@ use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::kit::Fixed;
-use faultlab_scenario::kit::remarked;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance,
-    Tradeoff, read_debug,
+    Class, Counter, Gauge, Headline, Narrator, Observer, Pattern, Premises, SettingProblem, Tolerance, Tradeoff,
+    read_debug,
 };
 use message::{Answer, GATEWAY, Msg, Op};
 
@@ -56,18 +55,6 @@ faultlab_scenario::counters! {
 }
 
 const MILLISECOND: Span = Span::from_millis(1);
-
-const MEASURES: &[Measure] = &[
-    Measure::count("lost_readings", "Readings that reached the gateway and will never reach the twin", |stats| {
-        remarked(stats, "Readings", "lost")
-    }),
-    Measure::time("mean_age", "The age of the twin's newest reading, averaged over time and devices", |stats| {
-        remarked(stats, "Twin", "mean_age_ms").map(|millis| MILLISECOND.times(millis).as_nanos())
-    }),
-    Measure::time("max_age", "The greatest such age", |stats| {
-        remarked(stats, "Twin", "max_age_ms").map(|millis| MILLISECOND.times(millis).as_nanos())
-    }),
-];
 
 const GAUGES: &[Gauge<Msg>] = &[Gauge {
     name: "waiting",
@@ -126,6 +113,7 @@ impl Pattern for Twin {
         Headline::remark("lost readings", "Readings", "lost").out_of("all"),
         Headline::remark("mean age", "Twin", "mean_age_ms").in_units_of(MILLISECOND),
         Headline::remark("RMS error", "Twin", "error_thousandths").in_thousandths(),
+        Headline::remark("max age", "Twin", "max_age_ms").in_units_of(MILLISECOND),
     ];
     const TIMEOUTS: &'static [&'static str] = &["keep_alive", "retransmit", "reconnect", "poll", "timeout"];
 
@@ -224,10 +212,6 @@ impl Pattern for Twin {
 
     fn models() -> &'static [Model] {
         studies::MODELS
-    }
-
-    fn measures() -> &'static [Measure] {
-        MEASURES
     }
 
     fn counters() -> &'static [Counter] {

@@ -22,11 +22,10 @@ use faultlab_core::engine::{NodeId, Share, Span};
 use faultlab_core::sim::{Cluster, World, workload};
 use faultlab_scenario::drawing::Drawing;
 use faultlab_scenario::kit::identity::{Identity, Roster};
-use faultlab_scenario::kit::remarked;
 use faultlab_scenario::study::Model;
 use faultlab_scenario::{
-    Class, Counter, Gauge, Headline, Measure, Narrator, NoSettings, Observer, Pattern, Premises, SettingProblem,
-    Tolerance, Tradeoff,
+    Class, Counter, Gauge, Headline, Narrator, NoSettings, Observer, Pattern, Premises, SettingProblem, Tolerance,
+    Tradeoff,
 };
 use message::{Msg, Round, Timer};
 use signer::{RemoteSigner, Signer, Silent};
@@ -228,15 +227,6 @@ const GAUGES: &[Gauge<Msg>] = &[
     },
 ];
 
-const MEASURES: &[Measure] = &[
-    Measure::count("blocks", "Blocks that were committed, up to the first fork", |stats| {
-        remarked(stats, "Chain", "blocks")
-    }),
-    Measure::time("longest_stall", "The longest time without a block", |stats| {
-        Some(remarked(stats, "Chain", "stall_ms")? * 1_000_000)
-    }),
-];
-
 /// The pattern.
 pub struct Bft;
 
@@ -313,10 +303,6 @@ impl Pattern for Bft {
 
     fn gauges() -> &'static [Gauge<Msg>] {
         GAUGES
-    }
-
-    fn measures() -> &'static [Measure] {
-        MEASURES
     }
 
     fn bugs() -> &'static [faultlab_scenario::Bug] {

@@ -41,8 +41,12 @@ impl Pattern for Outbox {
     const CLIENTS_FAIL: bool = true;
     const SELF_CHECKS: &'static [&'static str] =
         &["no-retry-without-a-fault", "clients-give-up-in-time", "retries-keep-their-interval"];
-    const HEADLINES: &'static [Headline] =
-        &[Headline::counter("duplicates", "published_twice"), Headline::counter("consumed", "consumed")];
+    const HEADLINES: &'static [Headline] = &[
+        Headline::counter("duplicates", "published_twice"),
+        Headline::counter("consumed", "consumed"),
+        Headline::gauge("unpublished at end", "unpublished"),
+        Headline::gauge("undelivered at end", "undelivered"),
+    ];
     const TIMEOUTS: &'static [&'static str] = &["retry_interval", "give_up"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {

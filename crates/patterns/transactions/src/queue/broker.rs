@@ -97,6 +97,13 @@ impl Actor<Msg> for Broker {
                 Self::store(from, request, job, ctx);
                 return self.dispatch(ctx);
             }
+            Msg::Extend { id } => {
+                // After its timeout the message may be another worker's, and the sender is busy either way.
+                if self.hidden.get(&id) == Some(&Hidden::LentTo(from)) {
+                    ctx.arm(Timer::Visible(id), self.config.visibility_timeout);
+                }
+                return;
+            }
             // A late acknowledgement counts too, because the work is done.
             Msg::Ack { id } if ctx.disk().queue.contains_key(&id) => {
                 self.hidden.remove(&id);

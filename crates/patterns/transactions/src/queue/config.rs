@@ -29,6 +29,8 @@ faultlab_scenario::settings! {
         /// How long a delivered message stays hidden. Without an answer by then, it is delivered again.
         visibility_timeout: Span = Span::from_millis(500), from Span::from_millis(1),
             sweep [40, 200, 500].map(Span::from_millis);
+        /// How often a worker starts the visibility timeout of its message anew, as with `ChangeMessageVisibility` of SQS. "0s" is never.
+        extend_every: Span = Span::ZERO, sweep [0, 0, 15].map(Span::from_millis);
         /// How long a message stays hidden after a worker has reported a failure.
         retry_delay: Span = Span::from_millis(100), sweep [0, 20, 100].map(Span::from_millis);
         /// Whether a message moves to a dead-letter queue after `max_deliveries`. Otherwise it is retried for ever.

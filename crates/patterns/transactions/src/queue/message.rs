@@ -41,6 +41,8 @@ pub enum Msg {
     Ack { id: MessageId },
     /// The worker has failed to process the message, and asks for the next.
     Nack { id: MessageId },
+    /// The worker is still at work on the message.
+    Extend { id: MessageId },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -53,6 +55,8 @@ pub enum Timer {
     Poll,
     /// A worker has come to the end of its job.
     Work,
+    /// A worker extends the visibility timeout of its message.
+    Extend,
 }
 
 impl From<client::Timer> for Timer {
@@ -162,11 +166,12 @@ impl Protocol for Msg {
             Self::Deliver { .. } => "deliver",
             Self::Ack { .. } => "ack",
             Self::Nack { .. } => "nack",
+            Self::Extend { .. } => "extend",
         }
     }
 
     fn kinds() -> Vec<&'static str> {
-        vec!["publish", "stored", "receive", "deliver", "ack", "nack"]
+        vec!["publish", "stored", "receive", "deliver", "ack", "nack", "extend"]
     }
 
     fn is_work(timer: &Timer) -> bool {

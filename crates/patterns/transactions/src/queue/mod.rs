@@ -9,6 +9,7 @@ mod narrator;
 mod pattern;
 mod properties;
 pub mod testing;
+mod waits;
 mod worker;
 
 pub use config::{Bug, Config, Load, Order};

@@ -4,12 +4,13 @@ use super::broker::Broker;
 use super::message::{Job, Kind, MessageId, Msg};
 use super::narrator::Deliveries;
 use super::properties::{IN_ORDER, MOVES, NO_LOSS, Progress, Promises};
+use super::waits::Waits;
 use super::worker::Worker;
 use super::{Bug, COUNTERS, Config, Load, Order};
 use faultlab_check::Monitor;
-use faultlab_core::engine::Share;
 use faultlab_core::engine::random::Stream;
 use faultlab_core::engine::trace::Outcome;
+use faultlab_core::engine::{Share, Span};
 use faultlab_core::sim::workload::{Pace, Workload};
 use faultlab_core::sim::{Cluster, World};
 use faultlab_scenario::drawing::Drawing;
@@ -53,9 +54,14 @@ impl Pattern for Queue {
     const ROLES: &'static [&'static str] = &["broker", "worker"];
     const CLIENTS_FAIL: bool = true;
     const WORKS: bool = true;
-    const HEADLINES: &'static [Headline] =
-        &[Headline::counter("processed", "processed"), Headline::counter("redelivered", "redelivered")];
-    const TIMEOUTS: &'static [&'static str] = &["visibility_timeout", "request_timeout"];
+    const HEADLINES: &'static [Headline] = &[
+        Headline::gauge("backlog at end", "backlog"),
+        Headline::remark("backlog age", "Jobs", "age_ns").in_units_of(Span::from_nanos(1)),
+        Headline::remark("duplicates", "Jobs", "duplicates"),
+        Headline::counter("dead letters", "dead_letters"),
+        Headline::counter("processed", "processed"),
+    ];
+    const TIMEOUTS: &'static [&'static str] = &["visibility_timeout", "extend_every", "request_timeout"];
 
     fn problems(config: &Config, load: &Load) -> Vec<SettingProblem> {
         config.problems().into_iter().chain(load.problems()).chain(load.pace.problem()).collect()
@@ -107,7 +113,7 @@ impl Pattern for Queue {
     }
 
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
-        vec![Box::new(Promises::default()), Box::new(Progress::new(config))]
+        vec![Box::new(Promises::default()), Box::new(Progress::new(config)), Box::new(Waits::default())]
     }
 
     fn premises(_: &Config, run: &mut Premises) {

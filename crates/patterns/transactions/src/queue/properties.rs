@@ -130,7 +130,8 @@ impl Progress {
 
     fn bound(&self, world: &World<Msg>) -> Span {
         let config = &self.config;
-        let hidden = config.visibility_timeout + config.retry_delay;
+        let extended = if config.extend_every.is_zero() { Span::ZERO } else { config.work.max };
+        let hidden = extended + config.visibility_timeout + config.retry_delay;
         let wait_for_worker = config.work.max + config.request_timeout;
         let round = world.on_slowest_clock(hidden + wait_for_worker) + world.slowest().times(STEPS);
         // A message that can succeed needs two deliveries at most.

@@ -1,6 +1,6 @@
 //! What a test sees of a queue.
 
-use super::message::BROKER;
+use super::message::{BROKER, Write};
 use faultlab_core::sim::World;
 
 pub use super::Queue;
@@ -29,6 +29,13 @@ pub trait View: AsRef<World<Msg>> {
     fn processed(&self) -> u64 {
         let world = self.as_ref();
         world.ids().map(|node| world.confirmed(node).processed).sum()
+    }
+
+    /// The numbers of the messages whose processing has taken effect in the last event. Collect them to see whether one runs twice.
+    fn just_processed(&self) -> Vec<u64> {
+        let world = self.as_ref();
+        let writes = world.changed().iter().flat_map(|node| world.became_confirmed(*node));
+        writes.filter_map(|write| if let Write::Process(id) = write { Some(*id) } else { None }).collect()
     }
 }
 

@@ -41,10 +41,18 @@ impl Actor<Msg> for Worker {
         self.attempt = Some(Attempt { id, will_fail });
         ctx.disarm(Timer::Poll);
         ctx.arm(Timer::Work, self.config.work);
+        if !self.config.extend_every.is_zero() {
+            ctx.arm(Timer::Extend, self.config.extend_every);
+        }
     }
 
-    fn on_timer(&mut self, _: Timer, ctx: &mut Context<Msg>) {
-        // Only one timer runs at a time: `Work` during an attempt, and `Poll` between two.
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Msg>) {
+        if timer == Timer::Extend {
+            let Some(Attempt { id, .. }) = self.attempt else { return };
+            ctx.send(BROKER, Msg::Extend { id });
+            return ctx.arm(Timer::Extend, self.config.extend_every);
+        }
+        // Of the other timers only one runs at a time: `Work` during an attempt, and `Poll` between two.
         match self.attempt.take() {
             None => ctx.send(BROKER, Msg::Receive),
             Some(Attempt { id, will_fail: true }) => ctx.send(BROKER, Msg::Nack { id }),

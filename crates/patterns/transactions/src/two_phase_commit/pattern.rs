@@ -55,6 +55,7 @@ impl Pattern for TwoPhaseCommit {
     const HEADLINES: &'static [Headline] = &[
         Headline::counter("blocked time", "in_doubt_us").in_units_of(Span::from_micros(1)),
         Headline::counter("aborts", "aborts"),
+        Headline::gauge("in doubt at end", "in_doubt"),
     ];
     const TIMEOUTS: &'static [&'static str] =
         &["vote_timeout", "idle_timeout", "inquire", "resend", "retry", "give_up"];
@@ -189,7 +190,10 @@ impl Pattern for TwoPhaseCommit {
                 about: "transactions in doubt at this participant",
                 read: |world, node| {
                     let participant = world.actor::<Participant>(node)?;
-                    Some(participant.doubts.len() as u64)
+                    // One that is down has its doubts only on its disk.
+                    let on_disk =
+                        || world.node(node).disk().branches.iter().filter(|(_, it)| it.state.in_doubt()).count();
+                    Some(if world.is_up(node) { participant.doubts.len() } else { on_disk() } as u64)
                 },
             },
         ];

@@ -88,6 +88,7 @@ impl Pattern for Log {
         Headline::remark("duplicates", "Log", "duplicated"),
         Headline::counter("revoked", "partitions_revoked"),
         Headline::counter("consumed", "records_consumed"),
+        Headline::remark("consumer lag", "Group", "lag"),
     ];
     const TIMEOUTS: &'static [&'static str] = &[
         "heartbeat",

@@ -135,6 +135,8 @@ pub struct Config with profiles {
     /// How long an instance runs before it is replaced; for ever if left out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lifetime: Option<SpanRange>,
+    /// Whether an instance registers again when the registry answers that its lease has expired. Otherwise it goes on renewing in vain.
+    pub register_again: bool,
     /// Whether an instance deregisters before it is replaced.
     pub say_goodbye: bool,
     /// How long an instance still serves calls after it has deregistered.
@@ -209,6 +211,7 @@ impl Default for Config {
             heartbeat: millis(100),
             startup: SpanRange::new(millis(100), millis(500)),
             lifetime: None,
+            register_again: true,
             say_goodbye: true,
             drain: secs(2),
             downtime: SpanRange::new(secs(1), secs(3)),

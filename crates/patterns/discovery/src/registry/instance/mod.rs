@@ -225,6 +225,10 @@ impl Instance {
                 self.promise = Some(Promise { by: from, until: since + self.config.lease });
                 ctx.arm(Timer::Renew, self.config.renew_every());
             }
+            (Request::Renew, Told::Unknown) if !self.config.register_again => {
+                self.promise = None;
+                ctx.arm(Timer::Renew, self.config.renew_every());
+            }
             (Request::Register | Request::Renew, Told::Unknown) => {
                 self.phase = Phase::Registering;
                 self.listed_since = None;

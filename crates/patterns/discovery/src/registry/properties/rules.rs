@@ -122,7 +122,8 @@ fn instance(mut fork: Fork<Msg>, node: NodeId, config: &Config) -> Ruling {
     let renewal = asks(&fork.fire(node, Timer::Renew), Request::Renew).filter(|_| in_time);
     let (registry, nonce) = renewal.ok_or_else(|| fork.blame(&LIVES, node, "not renew its lease in time"))?;
     let unknown = fork.send(registry, node, Msg::Told { nonce, answer: Told::Unknown });
-    fork.demand(asks(&unknown, Request::Register).is_some(), &LIVES, node, "not register again after an expiry")
+    let is_right = asks(&unknown, Request::Register).is_some() || !config.register_again;
+    fork.demand(is_right, &LIVES, node, "not register again after an expiry")
 }
 
 fn client(mut fork: Fork<Msg>, node: NodeId, config: &Config) -> Ruling {

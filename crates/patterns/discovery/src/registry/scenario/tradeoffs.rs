@@ -12,6 +12,12 @@ pub(super) fn of(config: &Config) -> Vec<Tradeoff> {
                 "a client drops its last good list when that is outdated, or when it gets an empty one",
             )
             .cure("keep_last_good = true"),
+        Tradeoff::when(!config.register_again, &["register_again"])
+            .gives_up(
+                &["the-new-become-visible", "served-when-healthy"],
+                "an instance whose lease has expired keeps running, and is never listed again",
+            )
+            .cure("register_again = true"),
         Tradeoff::when(config.reuse && !config.verify, &["verify", "reuse"])
             .gives_up(&["nobody-else-answers"], "an outdated list leads to an instance of another service")
             .cure("verify = true"),
