@@ -27,14 +27,14 @@ const QUESTIONS: [(&str, &str, &str); 29] = [
     ("raft", "How often does the leader change?", "elections"),
     ("redlock", "How many clients hold the lock at once?", "max_holders"),
     ("registry", "How many calls go to an instance that is gone?", "stale_picks"),
-    ("saga", "How many steps are left pending?", "pending_at_end"),
+    ("saga", "How many sagas are left unfinished?", "open_at_end"),
     ("services", "How much load do retries add?", "retries"),
     ("shards", "How many acknowledged writes are lost?", "lost_writes"),
     ("spiking", "How many spikes differ from the ideal network's?", "wrong_spikes"),
     ("tcc", "How many reservations are left?", "reserved_at_end"),
     ("trust", "How many calls fail on a certificate?", "bad_certificates"),
     ("twin", "How old is what the twin shows?", "mean_age"),
-    ("two_phase_commit", "How many transactions are left in doubt?", "in_doubt_at_end"),
+    ("two_phase_commit", "How long is a participant blocked?", "longest_doubt"),
 ];
 
 const WORKERS: &str = "title = 'T'\npattern = 'queue'\nduration = '60s'\nnetwork.latency = '1us'\ndisk.sync = '1us'\n\
@@ -112,6 +112,26 @@ fn a_variant_changes_one_fault_as_set_does() {
     let place = Place::with(&[("s.toml", &format!("{WORKERS}{faults}variants.v.fault.2.for = '9s'"))]);
     let err = place.run(&["run", "s.toml", "--no-files"]).err;
     assert!(err.contains("`fault` is a list of 2, so it has no item 2") && err.contains("s.toml:9"), "{err}");
+}
+
+#[test]
+fn a_variant_outlives_the_removal_of_the_fault_that_it_changes() {
+    let text = format!("{WORKERS}fault = [{{ at = '1s', crash = 'w1' }}]\nvariants.v.fault.0.for = '1s'");
+    Place::with(&[("s.toml", &text)]).run(&["run", "s.toml", "--no-files", "--set", "fault.0="]).exits(code::PASSED);
+}
+
+/// The coordinator is gone for the last four seconds, and a crash tells no participant what was decided.
+#[test]
+fn a_doubt_lasts_while_its_participant_is_down() {
+    let coordinator = "{ at = '2s', crash.role = 'coordinator' }";
+    let text = format!(
+        "title = 'T'\npattern = 'two_phase_commit'\nduration = '6s'\nvariants.one.fault = [{coordinator}]\n\
+         variants.both.fault = [{coordinator}, {{ at = '3s', crash.role = 'in-doubt' }}]"
+    );
+    let runs = json(&Place::with(&[("s.toml", &text)]), "s.toml");
+    let [healthy, one, both] =
+        [0, 1, 2].map(|run| runs[run]["measures"]["longest_doubt_ns"].as_u64().unwrap() / 1_000_000);
+    assert!(healthy < 1_000 && (3_990..4_500).contains(&one) && both == one, "{healthy}, {one}, {both}");
 }
 
 #[test]

@@ -37,9 +37,10 @@ pub(super) fn full(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> 
     }
     let counters = pattern.counters().iter().map(|counter| [counter.name, counter.about]).collect();
     let gauges = Vec::from_iter(pattern.gauges().iter().map(|&(name, about)| [name, about]));
-    let measures = Vec::from_iter(pattern.headlines().iter().map(Headline::name)).join(", ");
+    let measures = Vec::from_iter(pattern.headlines().iter().map(|it| [it.name(), measure(pattern, it)]));
     if !measures.is_empty() {
-        out += &format!("\n{}\n  {}\n", styled(BOLD, "Measures, which [expect] can bound"), wrapped(&measures, "  "));
+        let table = Table::list().indent(2).widths(&[24]).gap(0).rows(measures);
+        out += &format!("\n{}\n{table}", styled(BOLD, "Measures, which [expect] can bound"));
     }
     for (heading, rows) in [("Counters", counters), ("Gauges, in the chart of that name", gauges)] {
         if !rows.is_empty() {
@@ -112,6 +113,15 @@ struct Json {
     gauges: Vec<Named>,
     studies: Vec<Named>,
     bugs: &'static [Bug],
+}
+
+/// What a measure is. Its gauge is explained further down.
+fn measure(pattern: &dyn AnyPattern, headline: &Headline) -> String {
+    let gauge = pattern.gauges().into_iter().find(|(name, _)| Some(*name) == headline.gauge_name());
+    gauge.map_or_else(
+        || headline.label().to_owned(),
+        |(name, _)| format!("the last value of the gauge `{name}`, summed over all nodes"),
+    )
 }
 
 #[derive(Serialize)]

@@ -11,7 +11,7 @@ use faultlab_scenario::{Headline, Limit, Reading, RunReport, Status};
 const NONE: &str = "-";
 
 /// How many of the pattern's own numbers a table shows.
-const MOST_HEADLINES: usize = 2;
+const MOST_HEADLINES: usize = 3;
 
 /// Differences between runs, in percent: one that stands out, and the least that is more than another order of events.
 const MUCH: u64 = 50;

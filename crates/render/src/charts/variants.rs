@@ -9,8 +9,10 @@ use super::sheet::{self, Key, MARGIN, WIDTH};
 use super::{faults, gauges};
 use faultlab_core::engine::Time;
 use faultlab_core::engine::metrics::{Bin, Histogram, Series};
+use faultlab_core::engine::ordered::Sorting;
 use faultlab_core::engine::trace::{Trace, Track};
 use faultlab_report::timeline::{Interval, Timeline};
+use std::cmp::Reverse;
 
 const PANEL: i32 = 170;
 
@@ -90,6 +92,9 @@ fn of_operations(series: &Series, end: Time) -> [(String, Points); 2] {
 }
 
 pub(super) fn compose(title: &str, origin: &str, courses: &[Course]) -> Picture {
+    let left_out = courses.len().saturating_sub(2 * LOOKS.len());
+    let courses = &courses[..courses.len() - left_out];
+    let origin = if left_out > 0 { &format!("{origin}  ·  {left_out} more not shown") } else { origin };
     let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
     let (large, quiet, bold) = (Type::bold(20, INK), Type::plain(13, QUIET), Type::bold(13, INK));
     let room = WIDTH - 2 * MARGIN;
@@ -100,7 +105,9 @@ pub(super) fn compose(title: &str, origin: &str, courses: &[Course]) -> Picture 
     let faults = courses.iter().flat_map(|course| &course.faults);
     let faults =
         Vec::from_iter(faults.map(|during| (axis.x(during.from), axis.x(during.to).max(axis.x(during.from) + 2))));
-    let lines = || courses.iter().zip(LOOKS.into_iter().cycle());
+    // Six colours in two widths.
+    let looks = || LOOKS.into_iter().chain(LOOKS.map(|(colour, width)| (colour, 6 - width)));
+    let lines = || courses.iter().zip(looks());
     let keys = lines().map(|(course, (colour, width))| (Key::Line(colour, width), course.name.clone()));
     let fault_key = (!faults.is_empty()).then(|| (Key::Fill(FAULT), "fault in force in any of them".to_owned()));
     let mut bottom = sheet::legend(&mut picture, 80, keys.chain(fault_key).collect());
@@ -123,7 +130,10 @@ pub(super) fn compose(title: &str, origin: &str, courses: &[Course]) -> Picture 
         axis.grid(&mut picture, panel.top, panel.bottom);
         amounts.grid(&mut picture, panel.left, panel.right);
         picture.line((panel.left, panel.bottom), (panel.right, panel.bottom), AXIS, 1);
-        for (course, (colour, width)) in lines() {
+        // Thin lines last, so that thick ones do not cover them.
+        let mut lines = Vec::from_iter(lines());
+        lines.order_by_key(|(_, (_, width))| Reverse(*width));
+        for (course, (colour, width)) in lines {
             // A line across a gap would invent values.
             for stretch in points(course, heading).split(|(_, value)| value.is_none()) {
                 let path =

@@ -143,7 +143,9 @@ impl Headline {
 pub(crate) fn gauges_at_end<P: Pattern>(world: &World<P::Protocol>) -> Option<Remark> {
     let mut counts = Vec::new();
     for gauge in P::gauges().iter().filter(|gauge| P::HEADLINES.iter().any(|it| it.gauge_name() == Some(gauge.name))) {
-        counts.push((gauge.name, world.ids().filter_map(|node| (gauge.read)(world, node)).sum()));
+        // Under some settings no node has the gauge, and 0 would be a wrong answer.
+        let sum = world.ids().filter_map(|node| (gauge.read)(world, node)).reduce(u64::saturating_add);
+        counts.extend(sum.map(|sum| (gauge.name, sum)));
     }
     (!counts.is_empty()).then(|| Remark::new(AT_END, "").with_counts(counts))
 }

@@ -103,7 +103,7 @@ pub trait Pattern: Sync + Send + 'static {
     /// only if they break. Default: every property is a guarantee.
     const SELF_CHECKS: &'static [&'static str] = &[];
 
-    /// The two to five measures that its users ask about, the most important first. A table of variants shows the first two in which its runs differ.
+    /// The two to five measures that its users ask about, the most important first. A table of variants shows the first three in which its runs differ.
     const HEADLINES: &'static [Headline] = &[];
 
     /// How long a message travels if the file does not say it. Default: 1 to 10 ms, as between cities.

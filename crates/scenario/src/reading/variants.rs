@@ -115,7 +115,7 @@ fn lay_over<'t>(table: &mut DeTable<'t>, changes: DeTable<'t>) -> Result<(), Pro
                     calls_to(old, name.get_ref()).into_iter().try_for_each(|call| lay_over_item(call, changes))?;
                 }
             }
-            (Some(old), DeValue::Table(changes)) if old.get_ref().is_array() && has_indices(changes) => {
+            (Some(old), DeValue::Table(changes)) if old.get_ref().is_array() && is_of_items(name, changes) => {
                 lay_over_list(name, old, changes)?;
             }
             (_, DeValue::String(text)) if text.is_empty() => drop(table.remove(name)),
@@ -125,8 +125,9 @@ fn lay_over<'t>(table: &mut DeTable<'t>, changes: DeTable<'t>) -> Result<(), Pro
     Ok(())
 }
 
-fn has_indices(changes: &DeTable<'_>) -> bool {
-    !changes.is_empty() && changes.keys().all(|key| key.get_ref().parse::<usize>().is_ok())
+/// Whether a table changes the items of a list. Some lists may also be replaced by a table, but that of the faults may not.
+fn is_of_items(list: &str, changes: &DeTable<'_>) -> bool {
+    list == "fault" || changes.keys().all(|key| key.get_ref().parse::<usize>().is_ok())
 }
 
 /// Changes the items of a list by their indices. These are the file's own, even if an earlier item is removed.
@@ -138,7 +139,7 @@ fn lay_over_list<'t>(name: &str, list: &mut Spanned<DeValue<'t>>, changes: &DeTa
     }
     if let Some(index) = changes.keys().find(|index| !by_index.contains_key(index.get_ref().as_ref())) {
         let message = format!("`{name}` is a list of {}, so it has no item {}", items.len(), index.get_ref());
-        let help = format!("count its items from 0, or write the whole list: {name} = [...]");
+        let help = format!("name an item by its index from 0, as in {name}.0, or write the whole list");
         return Err(Problem::new(index.span(), message, help));
     }
     lay_over(&mut by_index, changes.clone())?;

@@ -53,6 +53,7 @@ impl Pattern for Saga {
     const HEADLINES: &'static [Headline] = &[
         Headline::counter("compensated", "sagas_compensated").out_of("sagas_started"),
         Headline::counter("compensations", "compensations"),
+        Headline::gauge("open at end", "open"),
         Headline::gauge("pending at end", "pending"),
     ];
     const TIMEOUTS: &'static [&'static str] = &["request_timeout", "retry_interval", "give_up"];

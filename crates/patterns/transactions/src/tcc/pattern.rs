@@ -48,6 +48,7 @@ impl Pattern for Tcc {
         Headline::counter("cancelled", "cancellations"),
         Headline::counter("failed confirms", "broken_promises"),
         Headline::counter("confirmed", "confirmations"),
+        Headline::gauge("open at end", "open"),
         Headline::gauge("reserved at end", "reserved"),
     ];
     const TIMEOUTS: &'static [&'static str] =

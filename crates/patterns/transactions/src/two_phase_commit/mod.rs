@@ -19,6 +19,7 @@
 //!
 //! Accounts, books and transfers are the [business](super::business) that all patterns of distributed transactions share.
 
+mod blocking;
 mod bugs;
 mod claims;
 mod client;
@@ -63,7 +64,7 @@ faultlab_scenario::counters! {
     LOCK_REFUSALS = "lock_refusals";
     /// time for which participants held or waited for locks, summed over all transactions, in microseconds
     LOCK_TIME_US = "lock_time_us";
-    /// time for which participants were in doubt, summed over all transactions, in microseconds
+    /// time for which running participants were in doubt, summed over all transactions, in microseconds
     IN_DOUBT_US = "in_doubt_us";
     /// questions that participants in doubt asked
     INQUIRIES = "inquiries";

@@ -53,7 +53,7 @@ impl Pattern for TwoPhaseCommit {
         "settings-take-effect",
     ];
     const HEADLINES: &'static [Headline] = &[
-        Headline::counter("blocked time", "in_doubt_us").in_units_of(Span::from_micros(1)),
+        Headline::remark("longest doubt", "Doubts", "longest_ns").in_units_of(Span::from_nanos(1)),
         Headline::counter("aborts", "aborts"),
         Headline::gauge("in doubt at end", "in_doubt"),
     ];
@@ -128,13 +128,14 @@ impl Pattern for TwoPhaseCommit {
     fn monitors(config: &Config, _: &Load) -> Vec<Box<dyn Monitor<Msg>>> {
         let promises: Box<dyn Monitor<Msg>> = Box::new(Promises::new(config));
         let lookahead: Box<dyn Monitor<Msg>> = Box::new(super::lookahead::monitor(config));
+        let blocking: Box<dyn Monitor<Msg>> = Box::new(super::blocking::Blocking::default());
         let is_look = |answer: &_| matches!(answer, super::message::Answer::Committed { seen: Some(_), .. });
         let looks = NeedsAnswer::<Msg>::boxed(
             "looks-add-up",
             "no client got the result of a transaction that reads accounts",
             is_look,
         );
-        std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead, looks]).collect()
+        std::iter::once(promises).chain(liveness::monitors(config)).chain([lookahead, looks, blocking]).collect()
     }
 
     fn premises(config: &Config, run: &mut Premises) {
