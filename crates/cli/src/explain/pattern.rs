@@ -37,7 +37,7 @@ pub(super) fn full(cx: &Context, pattern: &dyn AnyPattern, scenarios: &Path) -> 
     }
     let counters = pattern.counters().iter().map(|counter| [counter.name, counter.about]).collect();
     let gauges = Vec::from_iter(pattern.gauges().iter().map(|&(name, about)| [name, about]));
-    let measures = Vec::from_iter(pattern.headlines().iter().map(|it| [it.name(), measure(pattern, it)]));
+    let measures = Vec::from_iter(pattern.headlines().iter().map(|it| [it.name(), measure(it)]));
     if !measures.is_empty() {
         let table = Table::list().indent(2).widths(&[24]).gap(0).rows(measures);
         out += &format!("\n{}\n{table}", styled(BOLD, "Measures, which [expect] can bound"));
@@ -115,13 +115,13 @@ struct Json {
     bugs: &'static [Bug],
 }
 
-/// What a measure is. Its gauge is explained further down.
-fn measure(pattern: &dyn AnyPattern, headline: &Headline) -> String {
-    let gauge = pattern.gauges().into_iter().find(|(name, _)| Some(*name) == headline.gauge_name());
-    gauge.map_or_else(
-        || headline.label().to_owned(),
-        |(name, _)| format!("the last value of the gauge `{name}`, summed over all nodes"),
-    )
+/// What a measure is. Counters and gauges are explained further down.
+fn measure(headline: &Headline) -> String {
+    match (headline.gauge_name(), headline.counter_name()) {
+        (Some(gauge), _) => format!("the last value of the gauge `{gauge}`, summed over all nodes"),
+        (_, Some(counter)) => format!("the counter `{counter}`"),
+        _ => headline.label().to_owned(),
+    }
 }
 
 #[derive(Serialize)]
