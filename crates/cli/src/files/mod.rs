@@ -10,7 +10,7 @@ mod variant;
 pub(super) use batch::{Batch, Place, quit};
 pub(super) use lock::take as lock;
 pub(super) use record::{check_file, check_results, forget, is_forced, with_force};
-pub(super) use variant::{Sibling, name_of, results_of, siblings, with_variants};
+pub(super) use variant::{Sibling, is_variant_of, name_of, results_of, siblings, with_variants};
 
 use super::judge::bytes;
 use super::output::Failure;

@@ -29,6 +29,11 @@ pub(crate) fn name_of(path: &Path) -> Option<&str> {
     split(path).1.filter(|name| !name.is_empty())
 }
 
+/// Whether a path names a variant of the same file as another.
+pub(crate) fn is_variant_of(path: &Path, other: &Path) -> bool {
+    name_of(path).is_some() && super::file_of(path) == super::file_of(other)
+}
+
 /// Each path, and after each file the variants in it. What cannot be read is reported when it is its turn.
 pub(crate) fn with_variants(cx: &Context, paths: Vec<PathBuf>) -> Vec<PathBuf> {
     let each = |path: PathBuf| {

@@ -19,10 +19,8 @@ pub(super) fn course(path: &Path, report: &RunReport) -> Option<Course> {
 /// Writes the chart of each file that has run with its variants, and returns where.
 pub(super) fn write_charts(cx: &Context, paths: &[PathBuf], rows: &[Row], png: bool) -> Result<Vec<PathBuf>> {
     let runs = Vec::from_iter(paths.iter().zip(rows));
-    let is_variant =
-        |one: &Path, next: &Path| files::name_of(next).is_some() && files::file_of(one) == files::file_of(next);
     let mut written = Vec::new();
-    for runs in runs.chunk_by(|(one, _), (next, _)| is_variant(one, next)) {
+    for runs in runs.chunk_by(|(one, _), (next, _)| files::is_variant_of(next, one)) {
         let [(path, Row { outcome: Ok(report), folder: Some(folder), .. }), _, ..] = runs else { continue };
         let courses = Vec::from_iter(runs.iter().filter_map(|(_, row)| row.course.clone()));
         if files::name_of(path).is_some() || courses.iter().all(Course::is_empty) {

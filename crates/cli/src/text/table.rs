@@ -66,7 +66,7 @@ pub(crate) struct Table<'a> {
 impl<'a> Table<'a> {
     /// A table for the runs of these scenarios.
     pub(crate) fn of(cx: &'a Context, paths: &'a [PathBuf]) -> Self {
-        let is_variant = |place: usize| place > 0 && is_variant_of(&paths[place], &paths[place - 1]);
+        let is_variant = |place: usize| place > 0 && files::is_variant_of(&paths[place], &paths[place - 1]);
         let is_one_file = files::name_of(&paths[0]).is_none() && (1..paths.len()).all(is_variant);
         let name = |(place, path): (usize, &PathBuf)| match files::name_of(path) {
             name if is_one_file => one_line(name.unwrap_or("as written")),
@@ -85,7 +85,7 @@ impl<'a> Table<'a> {
         let mut out = String::new();
         for end in self.printed + 1..=ended.len() {
             let is_apart =
-                |next: &PathBuf| self.paths.len() > MOST_COMPARED && !is_variant_of(next, &self.paths[end - 1]);
+                |next: &PathBuf| self.paths.len() > MOST_COMPARED && !files::is_variant_of(next, &self.paths[end - 1]);
             if self.paths.get(end).is_none_or(is_apart) {
                 out += &self.part(&ended[self.printed..end]);
                 self.printed = end;
@@ -203,11 +203,6 @@ impl<'a> Table<'a> {
             format!("{all}: {passed} passed{expected}, {failed} failed, {unknown} unknown, {mistaken} with mistakes");
         format!("\n{}\n", wrapped(&total, ""))
     }
-}
-
-/// Whether a path names a variant of the same file as another.
-fn is_variant_of(path: &Path, other: &Path) -> bool {
-    files::name_of(path).is_some() && files::file_of(path) == files::file_of(other)
 }
 
 /// The properties that a run was to break and broke, with what was seen.
