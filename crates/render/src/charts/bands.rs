@@ -183,7 +183,7 @@ impl<'a> Lanes<'a> {
         };
         let partitions = self.timeline.faults.iter().filter(|fault| concerns(fault.groups));
         picture.fill(lane.band, GROUND);
-        faults::shade(picture, &self.axis, partitions, (lane.band.top - 5, lane.side.bottom));
+        faults::shade(picture, &self.axis, partitions.map(|fault| fault.during), (lane.band.top - 5, lane.side.bottom));
         self.draw_name(picture, lane, line);
         self.draw_roles(picture, lane, line);
         if line.client {

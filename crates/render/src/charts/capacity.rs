@@ -47,11 +47,8 @@ const HEIGHT: i32 = 240;
 const COLOURS: [Colour; 2] = [LOOKS[0].0, LOOKS[3].0];
 
 pub(super) fn compose(capacity: &Capacity) -> Picture {
-    let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
-    let (title, quiet, name) = (Type::bold(20, INK), Type::plain(13, QUIET), Type::bold(13, INK));
-    let room = WIDTH - 2 * MARGIN;
-    picture.text((MARGIN, 36), &title.fit(&capacity.title, room), Anchor::Start, title);
-    picture.text((MARGIN, 60), &quiet.fit(&capacity.origin, room), Anchor::Start, quiet);
+    let mut picture = sheet::headed(&capacity.title, &capacity.origin);
+    let name = Type::bold(13, INK);
     let searches = || capacity.searches.iter().zip(COLOURS.into_iter().cycle());
     let keys = searches().map(|(search, colour)| (Key::Dot(colour), search.name.clone()));
     let others = [(Key::Line(WRONG, 1), "objective"), (Key::Fill(GRID), "where the seeds found the limit")];

@@ -61,11 +61,7 @@ pub(super) const LOOKS: [(Colour, u32); 6] = [
 const HEIGHT: i32 = 420;
 
 pub(super) fn compose(curves: &Curves) -> Picture {
-    let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
-    let (title, quiet) = (Type::bold(20, INK), Type::plain(13, QUIET));
-    let room = WIDTH - 2 * MARGIN;
-    picture.text((MARGIN, 36), &title.fit(&curves.title, room), Anchor::Start, title);
-    picture.text((MARGIN, 60), &quiet.fit(&curves.origin, room), Anchor::Start, quiet);
+    let mut picture = sheet::headed(&curves.title, &curves.origin);
     let looks = || curves.curves.iter().zip(LOOKS.iter().cycle());
     let top = sheet::legend(&mut picture, 80, keys(curves)) + 30;
     let panel = Area::new(96, top, WIDTH - MARGIN, top + HEIGHT);

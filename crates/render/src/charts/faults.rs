@@ -4,7 +4,7 @@
 //! room in any row goes to a last row without labels, so that a run with hundreds of faults still shows when they were.
 
 use faultlab_core::engine::Time;
-use faultlab_report::timeline::{FaultSpan, Timeline};
+use faultlab_report::timeline::{Interval, Timeline};
 
 use super::palette::{FAULT, INK, QUIET, WRONG};
 use super::picture::{Anchor, Area, Picture, Type};
@@ -150,14 +150,14 @@ pub(super) fn merged(stretches: &[(i32, i32)]) -> Vec<(i32, i32)> {
 }
 
 /// Darkens the time in which any of some faults was in force.
-pub(super) fn shade<'a>(
+pub(super) fn shade(
     picture: &mut Picture,
     axis: &TimeAxis,
-    faults: impl Iterator<Item = &'a FaultSpan<'a>>,
+    faults: impl Iterator<Item = Interval>,
     (top, bottom): (i32, i32),
 ) {
     let stretch = |from: Time, to: Time| (axis.x(from), axis.x(to).max(axis.x(from) + 2));
-    let stretches = faults.map(|fault| stretch(fault.during.from, fault.during.to)).collect::<Vec<_>>();
+    let stretches = faults.map(|during| stretch(during.from, during.to)).collect::<Vec<_>>();
     for (left, right) in merged(&stretches) {
         picture.veil(Area::new(left, top, right, bottom), FAULT, 35);
     }

@@ -126,7 +126,12 @@ impl Sheet<'_> {
     }
 
     fn panel(&self, picture: &mut Picture, track: &Track, panel: Area, scale: &Scale) {
-        faults::shade(picture, &self.axis, self.timeline.faults.iter(), (panel.top, panel.bottom));
+        faults::shade(
+            picture,
+            &self.axis,
+            self.timeline.faults.iter().map(|fault| fault.during),
+            (panel.top, panel.bottom),
+        );
         self.axis.grid(picture, panel.top, panel.bottom);
         scale.amounts.grid(picture, panel.left, panel.right);
         let group = groups::summed(&self.trace.header.nodes, &self.trace.gauges, track);

@@ -38,7 +38,7 @@ pub(super) fn compose(trace: &Trace, timeline: &Timeline, series: Series) -> Pic
     for (panel, title) in [(rates, "operations ended per second"), (latencies, "latency of successful operations (ms)")]
     {
         picture.text((MARGIN, panel.top - 14), title, Anchor::Start, Type::bold(13, INK));
-        faults::shade(&mut picture, &axis, timeline.faults.iter(), (panel.top, panel.bottom));
+        faults::shade(&mut picture, &axis, timeline.faults.iter().map(|fault| fault.during), (panel.top, panel.bottom));
         axis.grid(&mut picture, panel.top, panel.bottom);
     }
     let ended = panels.series.bins().iter().any(|bin| *bin != Bin::default());

@@ -32,21 +32,25 @@ pub(super) enum Key {
     Dot(Colour),
 }
 
-/// A blank sheet with the title, and the height at which the next thing may begin.
-pub(super) fn titled(trace: &Trace, shows: &str) -> (Picture, i32) {
+/// A blank sheet with a title, and below it where the picture comes from.
+pub(super) fn headed(title: &str, origin: &str) -> Picture {
     let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
+    let (large, quiet) = (Type::bold(20, INK), Type::plain(13, QUIET));
     let room = WIDTH - 2 * MARGIN;
+    picture.text((MARGIN, 36), &large.fit(title, room), Anchor::Start, large);
+    picture.text((MARGIN, 60), &quiet.fit(origin, room), Anchor::Start, quiet);
+    picture
+}
+
+/// That of a run, and the height at which the next thing may begin.
+pub(super) fn titled(trace: &Trace, shows: &str) -> (Picture, i32) {
     let header = &trace.header;
-    let title = Type::bold(20, INK);
     let name = if header.title.trim().is_empty() { "(untitled)" } else { &header.title };
-    picture.text((MARGIN, 36), &title.fit(name, room), Anchor::Start, title);
-    let quiet = Type::plain(13, QUIET);
     let origin = format!(
         "{shows}  ·  pattern {}  ·  seed {}  ·  {} of simulated time  ·  Faultlab {}",
         header.pattern, header.seed, header.duration, header.version
     );
-    picture.text((MARGIN, 60), &quiet.fit(&origin, room), Anchor::Start, quiet);
-    (picture, 80)
+    (headed(name, &origin), 80)
 }
 
 /// The same with a note if the timeline is cut.

@@ -1,7 +1,7 @@
 //! The chart `variants`: the runs of one file over each other, with a panel for each number and a line for each run.
 
 use super::curves::LOOKS;
-use super::palette::{AXIS, FAULT, INK, QUIET};
+use super::palette::{AXIS, FAULT, INK};
 use super::performance::draw_stretch;
 use super::picture::{Anchor, Area, Picture, Type};
 use super::scale::{Amounts, TimeAxis, grouped};
@@ -95,21 +95,16 @@ pub(super) fn compose(title: &str, origin: &str, courses: &[Course]) -> Picture 
     let left_out = courses.len().saturating_sub(2 * LOOKS.len());
     let courses = &courses[..courses.len() - left_out];
     let origin = if left_out > 0 { &format!("{origin}  ·  {left_out} more not shown") } else { origin };
-    let mut picture = Picture { width: WIDTH, height: 0, shapes: Vec::new() };
-    let (large, quiet, bold) = (Type::bold(20, INK), Type::plain(13, QUIET), Type::bold(13, INK));
-    let room = WIDTH - 2 * MARGIN;
-    picture.text((MARGIN, 36), &large.fit(title, room), Anchor::Start, large);
-    picture.text((MARGIN, 60), &quiet.fit(origin, room), Anchor::Start, quiet);
+    let mut picture = sheet::headed(title, origin);
+    let (bold, room) = (Type::bold(13, INK), WIDTH - 2 * MARGIN);
     let axis =
         TimeAxis::new(130, WIDTH - MARGIN - 20, courses.iter().map(|course| course.end).max().unwrap_or(Time::ZERO));
-    let faults = courses.iter().flat_map(|course| &course.faults);
-    let faults =
-        Vec::from_iter(faults.map(|during| (axis.x(during.from), axis.x(during.to).max(axis.x(during.from) + 2))));
+    let faults = || courses.iter().flat_map(|course| course.faults.iter().copied());
     // Six colours in two widths.
     let looks = || LOOKS.into_iter().chain(LOOKS.map(|(colour, width)| (colour, 6 - width)));
     let lines = || courses.iter().zip(looks());
     let keys = lines().map(|(course, (colour, width))| (Key::Line(colour, width), course.name.clone()));
-    let fault_key = (!faults.is_empty()).then(|| (Key::Fill(FAULT), "fault in force in any of them".to_owned()));
+    let fault_key = faults().next().map(|_| (Key::Fill(FAULT), "fault in force in any of them".to_owned()));
     let mut bottom = sheet::legend(&mut picture, 80, keys.chain(fault_key).collect());
     let mut headings: Vec<&str> = Vec::new();
     for (heading, _) in courses.iter().flat_map(|course| &course.numbers) {
@@ -119,9 +114,7 @@ pub(super) fn compose(title: &str, origin: &str, courses: &[Course]) -> Picture 
     }
     for heading in headings {
         let panel = Area::new(axis.left, bottom + 46, axis.right, bottom + 46 + PANEL);
-        for (left, right) in faults::merged(&faults) {
-            picture.veil(Area { left, right, ..panel }, FAULT, 35);
-        }
+        faults::shade(&mut picture, &axis, faults(), (panel.top, panel.bottom));
         let highest = courses.iter().flat_map(|course| points(course, heading)).filter_map(|(_, value)| *value).max();
         let unit = gauges::unit(highest.unwrap_or(0) / 1_000);
         let times = if unit > 1 { format!(", in {}", grouped(unit)) } else { String::new() };
