@@ -37,12 +37,16 @@ use faultlab_core::actor::{Exchange, Input};
 use faultlab_core::engine::{LocalTime, NodeId, Text};
 use faultlab_core::sim::World;
 use faultlab_core::text;
+use faultlab_experiment::Test;
 use subjects::Subjects;
 
 pub(crate) use nodes::Nodes;
 pub use on_call::OnCall;
 pub(crate) use outcomes::MEASURES;
 pub use traces::Traces;
+
+/// A sweep judges thousands of seeds, and none may give a false alarm.
+const SURE: Test = Test::ANY.among(4_000);
 
 /// The step that a node has just taken.
 struct Step<'a> {

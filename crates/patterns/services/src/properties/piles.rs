@@ -3,13 +3,14 @@
 //! Clients may notice nothing of it: a queue takes messages that no consumer keeps up with, and without timeouts an overloaded service
 //! answers each request in the end.
 
+use super::SURE;
 use crate::instance::Instance;
 use crate::message::Msg;
 use faultlab_core::engine::printable::thousands;
 use faultlab_core::engine::{NodeId, Span, Text, Time};
 use faultlab_core::sim::World;
 use faultlab_core::text;
-use faultlab_experiment::Test;
+use faultlab_experiment::{Change, Count, Test};
 use std::cmp::Reverse;
 
 /// The moments at which all levels are noted, in percent of the run.
@@ -17,10 +18,6 @@ const MARKS: [u64; 3] = [50, 75, 90];
 
 /// After so many rounds of deliveries, the number of messages that wait for another has settled.
 const SETTLES: u64 = 20;
-
-/// Fewer than so many are no pile if it has lasted for a quarter of the run, and no sudden one.
-const FEWEST: u64 = 5;
-const FEWEST_AT_ONCE: u64 = 20;
 
 /// What waits at one instance.
 #[derive(Clone, Copy, Default)]
@@ -39,6 +36,15 @@ impl Level {
     fn scatter_since(self, earlier: Self, test: Test) -> u64 {
         test.scatter(self.came - earlier.came)
     }
+
+    /// Whether clearly more than none wait, and more than chance has brought since an earlier level.
+    fn is_long(self, earlier: Self, test: Test) -> bool {
+        compare(test, self.waiting, 0) == Change::Worse && self.waiting >= self.scatter_since(earlier, Test::HINT)
+    }
+}
+
+fn compare(test: Test, waiting: u64, earlier: u64) -> Change {
+    test.compare(Count::events(waiting), Count::events(earlier))
 }
 
 /// An instance that does not keep up.
@@ -131,7 +137,7 @@ impl Piles {
         let [_, last_quarter, _] = self.marks?;
         world.ids().filter(|node| redelivery(world, *node).is_none()).find_map(|node| {
             let [before, lately, now] = [three_quarters, nine_tenths, &self.now].map(|levels| levels[node.index()]);
-            let is_long = |level: Level| level.waiting >= now.scatter_since(before, Test::HINT).max(FEWEST_AT_ONCE);
+            let is_long = |level: Level| Level { came: now.came, ..level }.is_long(before, SURE);
             let is_dropped = |level: Level| is_long(level) && level.incarnation != world.incarnation(node);
             let has_stayed = now.was_empty < last_quarter;
             if is_queue(world, node) && (is_dropped(before) || is_dropped(lately)) {
@@ -139,7 +145,7 @@ impl Piles {
             } else if world.is_up(node)
                 && has_stayed
                 && is_long(now)
-                && now.waiting * 10 >= before.waiting.max(lately.waiting) * 9
+                && compare(Test::HINT, now.waiting, before.waiting.max(lately.waiting)) != Change::Better
             {
                 Some("requests or messages still wait at the end, and their number hardly falls")
             } else {
@@ -162,9 +168,7 @@ impl Piles {
         let is_old = |was_empty: Time| disturbed.is_none_or(|time| was_empty.as_nanos() < time.as_nanos() / 2);
         let is_pile = |node: &NodeId| {
             let now @ Level { waiting, came, was_empty, .. } = self.now[node.index()];
-            // That a queue has not emptied for long is evidence already, so a hint of growth is enough.
-            let by_chance = now.scatter_since(three_quarters[node.index()], Test::HINT);
-            let is_long = waiting >= by_chance.max(FEWEST);
+            let before = three_quarters[node.index()];
             // What a crash has dropped since a mark is no part of this pile.
             let is_dropped =
                 |level: Level, mark: Time| level.incarnation != world.incarnation(*node) && was_empty > mark;
@@ -172,22 +176,26 @@ impl Piles {
             let earlier = left(half[node.index()], middle);
             // Messages that wait for another delivery are a stock that scatters, and never empties.
             let scatter = if redelivery(world, *node).is_some() { Test::ANY.scatter(earlier) } else { 0 };
-            // A large pile, as a slow start leaves it, must not hide that it still grows.
-            let has_grown = waiting > earlier + scatter.max((earlier / 10).min(by_chance));
+            // That a queue has not emptied for long is evidence already, so a hint of growth is enough. A large pile, as a slow start
+            // leaves it, grows by a small share of itself.
+            let has_hint = compare(Test::HINT, waiting, earlier) == Change::Worse
+                || waiting > earlier + now.scatter_since(before, Test::HINT);
+            let has_grown = has_hint && waiting > earlier + scatter;
             // What a late fault has left may be on its way down. An older pile shrinks only because a release has spared its instance.
             let lately = nine_tenths[node.index()];
             let drains = is_disturbed_late
                 && !is_old(was_empty)
                 && waiting + now.scatter_since(lately, Test::HINT) < lately.waiting;
             // A curve may end in a quiet time. The messages that this does not work off would be there when the next peak comes.
-            let is_left = self.has_curve && is_queue(world, *node) && scatter == 0 && waiting * 50 > came;
-            let steep = now.scatter_since(lately, Test::ANY).max(FEWEST_AT_ONCE);
-            let is_steep = waiting > left(lately, last_tenth) + scatter + steep;
+            let is_notable = Count { all: came, bad: waiting }.share() > Test::NOTABLE.margin();
+            let is_left = self.has_curve && is_queue(world, *node) && scatter == 0 && is_notable;
+            let growth = waiting.saturating_sub(left(lately, last_tenth) + scatter);
+            let is_steep = growth > now.scatter_since(lately, Test::ANY) && compare(SURE, growth, 0) == Change::Worse;
             let grows = match began(node) {
                 Began::Early => (has_grown || is_left) && !drains,
                 _ => is_steep && !is_old(was_empty),
             };
-            world.is_up(*node) && is_long && grows
+            world.is_up(*node) && now.is_long(before, Test::ANY) && grows
         };
         let node =
             world.ids().filter(is_pile).max_by_key(|node| (Reverse(began(node)), self.now[node.index()].waiting))?;

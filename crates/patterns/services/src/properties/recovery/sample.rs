@@ -1,11 +1,9 @@
 //! Counts of operations, and whether chance explains that one count is worse than another.
 
+use crate::properties::SURE;
 use faultlab_core::engine::Time;
-use faultlab_experiment::{Change, Count, Test};
+use faultlab_experiment::{Change, Count};
 use std::ops::Range;
-
-/// A sweep judges thousands of seeds, and none may give a false alarm.
-const SURE: Test = Test::ANY.among(4_000);
 
 /// Some operations.
 #[derive(Clone, Copy, Debug, Default)]
