@@ -3,7 +3,7 @@
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Span, Time};
 
-/// The outcomes of a run of services. In their slices, `unknown` counts what has not ended.
+/// The outcomes of a run of services. Their slices begin after its warm-up, and `unknown` counts what has not ended.
 #[derive(Clone, Debug, Default)]
 pub struct Outcomes {
     /// What clients ask, by name.

@@ -88,3 +88,25 @@ fn a_rollout_stops_all_that_may_be_missing_although_they_drain() {
     let stats = run(100, &format!("config.services.api = {api}"));
     assert!(stats.failed.abs_diff(400) <= 5, "no pod is ready for four seconds: {stats:?}");
 }
+
+/// The oracle is a run that ends with the warm-up.
+#[test]
+fn a_warm_up_changes_no_run_and_leaves_out_what_ended_in_it() {
+    let run = |times: &str| {
+        let text = format!(
+            "title = 't'\npattern = 'services'\n{times}\nworkload.pace.rate = '100/s'\n\
+             config.services.api = {{ time = '200ms', workers = 50, errors = '10%', startup = '100ms' }}\n\
+             fault = [{{ at = '1s', for = '2s', crash = 'api' }}]"
+        );
+        super::load(&text).unwrap().scenario().run_with_graph(&Default::default())
+    };
+    let [whole, early, late] =
+        ["duration = '10s'", "duration = '4050ms'", "duration = '10s'\nmeasure_from = '4050ms'"].map(run);
+    assert_eq!(late.digest, whole.digest);
+    assert_eq!(late.stats.ok, whole.stats.ok - early.stats.ok);
+    assert_eq!(late.stats.failed, whole.stats.failed - early.stats.failed);
+    assert_eq!(late.stats.open(), whole.stats.open());
+    let users = &late.graph().unwrap().users().total;
+    assert_eq!([users.requests, users.ok], [late.stats.invoked, late.stats.ok]);
+    assert_eq!([&whole, &late].map(|run| run.stats.availability().unwrap().as_ppm() == 1_000_000), [false, true]);
+}

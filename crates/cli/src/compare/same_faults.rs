@@ -12,7 +12,7 @@ use std::path::Path;
 use toml::{Table, Value};
 
 /// What the second scenario takes from the first.
-const SHARED: [&str; 6] = ["duration", "fault", "nemesis", "network", "disk", "clock"];
+const SHARED: [&str; 7] = ["duration", "measure_from", "fault", "nemesis", "network", "disk", "clock"];
 
 /// The roles of a server that takes writes.
 const LEADING: [&str; 2] = ["leader", "primary"];

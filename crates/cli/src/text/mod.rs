@@ -375,6 +375,9 @@ fn found(report: &RunReport, expectation: &Expectation) -> String {
 /// The scenario's title, and below it what was run, followed by `more`.
 fn head(cx: &Context, report: &RunReport, more: &str) -> String {
     let mut facts = format!("{} · seed {} · {} simulated{more}", report.pattern, report.seed, moment(report.ended));
+    if report.stats.measured_from() > Time::ZERO {
+        facts += &format!(" · measured from {}", moment(report.stats.measured_from()));
+    }
     if !cx.changes.is_empty() {
         facts += &format!(" · with {}", cx.changes.join(", "));
     }
@@ -393,7 +396,7 @@ fn quantile(report: &RunReport, per_mille: u32) -> String {
 
 /// Throughput: operations that succeeded in a second of simulated time, or in a longer unit if they are rare.
 fn throughput(report: &RunReport) -> String {
-    let nanos = u128::from(report.ended.as_nanos().max(1));
+    let nanos = u128::from(report.measured().as_nanos().max(1));
     let units = [(1, "s"), (60, "min"), (3_600, "h"), (86_400, "d")];
     let rates = units.map(|(seconds, unit)| (u128::from(report.stats.ok) * seconds * 10_000_000_000 / nanos, unit));
     let (tenths, unit) = rates.into_iter().find(|(tenths, _)| *tenths >= 5).unwrap_or(rates[0]);

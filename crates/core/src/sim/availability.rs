@@ -15,6 +15,8 @@ const WINDOW: Span = Span::from_millis(500);
 /// Counts windows while operations begin and end.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Availability {
+    /// The first window that counts, and the present one.
+    first: u64,
     window: u64,
     waiting: u64,
     /// How many of them have waited since the present window began.
@@ -30,6 +32,10 @@ pub(super) struct Availability {
 }
 
 impl Availability {
+    pub(super) fn measure_from(&mut self, start: Time) {
+        self.first = start.as_nanos().div_ceil(WINDOW.as_nanos());
+    }
+
     pub(super) fn begin(&mut self, now: Time) {
         self.advance(now.as_nanos() / WINDOW.as_nanos());
         self.carried += u64::from(now.as_nanos().is_multiple_of(WINDOW.as_nanos()));
@@ -58,11 +64,13 @@ impl Availability {
             return;
         }
         let was_stopped = self.stopped.is_some_and(|since| since.as_nanos() <= self.window * WINDOW.as_nanos());
-        self.counted += u64::from(self.ended || self.carried > 0 || was_stopped);
-        self.good += u64::from(self.served);
+        if self.window >= self.first {
+            self.counted += u64::from(self.ended || self.carried > 0 || was_stopped);
+            self.good += u64::from(self.served);
+        }
         // Nothing happened in the windows between.
         if self.waiting > 0 || self.stopped.is_some() {
-            self.counted += window - self.window - 1;
+            self.counted += window.saturating_sub(self.first.max(self.window + 1));
         }
         self.window = window;
         self.carried = self.waiting;

@@ -43,6 +43,14 @@ pub struct KindCounts {
     pub clogged: u64,
 }
 
+/// The operations of a warm-up.
+#[derive(Clone, Copy, Debug, Default)]
+struct EarlyCounts {
+    ok: u64,
+    failed: u64,
+    unknown: u64,
+}
+
 /// The counts of a run.
 #[derive(Clone, Debug)]
 pub struct Stats {
@@ -80,6 +88,9 @@ pub struct Stats {
     /// How many operations were open at the last one that began before [`LATE`] tenths of the run had passed.
     open_earlier: u64,
     duration: Span,
+    measured_from: Time,
+    /// The operations that ended before that. Monitors need them, so they are taken off only when the run is over.
+    early: EarlyCounts,
     /// What observers have measured.
     remarks: Vec<Remark>,
     max_uptime: Option<Share>,
@@ -106,9 +117,21 @@ impl Stats {
             stuck: 0,
             open_earlier: 0,
             duration,
+            measured_from: Time::ZERO,
+            early: EarlyCounts::default(),
             remarks: Vec::new(),
             max_uptime: None,
         }
+    }
+
+    pub(super) fn measure_from(&mut self, start: Time) {
+        self.measured_from = start;
+        self.availability.measure_from(start);
+    }
+
+    /// The end of the warm-up. The numbers of a finished run leave out the operations that ended earlier.
+    pub fn measured_from(&self) -> Time {
+        self.measured_from
     }
 
     /// Messages by kind, sorted by kind.
@@ -247,6 +270,15 @@ impl Stats {
         }
     }
 
+    /// The run is over, and no monitor looks any more.
+    pub(super) fn forget_warm_up(&mut self) {
+        let EarlyCounts { ok, failed, unknown } = std::mem::take(&mut self.early);
+        self.invoked = self.invoked.saturating_sub(ok + failed + unknown);
+        self.ok -= ok;
+        self.failed -= failed;
+        self.unknown -= unknown;
+    }
+
     /// Whether the open operations have grown until the end.
     fn are_more_open(&self) -> bool {
         // In a steady state their number scatters by about its square root.
@@ -268,6 +300,9 @@ impl Stats {
 
     pub(super) fn count_return(&mut self, outcome: Outcome, latency: Span, now: Time) {
         self.availability.end(latency, now, outcome == Outcome::Ok);
+        if now < self.measured_from {
+            return self.count_early(outcome);
+        }
         let bin = self.series.at(now);
         match outcome {
             Outcome::Ok => {
@@ -286,6 +321,17 @@ impl Stats {
                 bin.unknown += 1;
             }
         }
+    }
+
+    #[cold]
+    fn count_early(&mut self, outcome: Outcome) {
+        let (all, early) = match outcome {
+            Outcome::Ok => (&mut self.ok, &mut self.early.ok),
+            Outcome::Failed => (&mut self.failed, &mut self.early.failed),
+            Outcome::Unknown => (&mut self.unknown, &mut self.early.unknown),
+        };
+        *all += 1;
+        *early += 1;
     }
 }
 

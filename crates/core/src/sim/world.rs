@@ -263,6 +263,11 @@ impl<P: Protocol> World<P> {
         self.stats.in_vain.mark(bound);
     }
 
+    /// Before the run: the operations that end before this moment do not count in its [`Stats`].
+    pub fn measure_from(&mut self, start: Time) {
+        self.stats.measure_from(start);
+    }
+
     /// The sink, as its own type.
     pub fn sink_mut<S: Sink>(&mut self) -> Option<&mut S> {
         let sink: &mut dyn std::any::Any = &mut **self.sink.as_mut()?;

@@ -11,6 +11,7 @@ mod sample;
 mod search;
 mod setting;
 mod situation;
+mod warm_up;
 
 pub use crate::what_if::PILES_UP;
 pub use answer::{Answer, Search, Trial};
@@ -20,7 +21,7 @@ pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
 use crate::changes::as_arguments;
-use crate::what_if::{FAULTS, SERVICES, Subject};
+use crate::what_if::{SERVICES, Subject};
 use crate::{Control, Error, Loaded, Result};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Rate;
@@ -143,56 +144,68 @@ pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Re
         let mut situation = Situation::of(Subject::of(loaded)?, loaded.scenario().pattern(), options)?;
         let (written, rate) = situation.lengthen(options)?;
         check_objective(&situation.subject.name, &written)?;
-        let guess = question::nearly_full(rate.first(), &written).filter(|_| options.vary.is_none());
-        let bound = if written.pattern == SERVICES { situation.bound_failures(&rate, options)? } else { None };
-        let healthy = &situation.without_faults().with(bound.as_slice())?;
-        let written = if bound.is_some() { healthy.run(&[], None)? } else { written };
-        let setting = match &options.vary {
-            Some(key) => situation.setting(key)?,
-            None => rate,
-        };
-        situation.note_autoscalers(&setting);
-        // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
-        situation.subject.read(&setting.changes(&situation.subject, setting.start).unwrap_or_default())?;
-
-        let seeds = (0..u64::from(options.seeds)).map(|number| written.seed.wrapping_add(number)).collect();
-        let mut searcher = Searcher { seeds, runs: 0, control };
-        let is_of_faults = setting.path.as_ref().is_some_and(|key| FAULTS.contains(&&*key.0[0]));
-        let attempt = |setting: &Setting, value, seed, detail| match is_of_faults {
-            // Without faults no value makes a difference, and only the first seed is asked for.
-            true => Ok((question::unmet(&written).next().is_none(), written.clone())),
-            false => question::objective(healthy, setting, value, seed, detail),
-        };
-        let side = setting.is_rate().then_some(Side::Below);
-        let rough_setting = setting.clone();
-        let rough_attempt = |value, seed, detail| attempt(&rough_setting, value, seed, detail);
-        let rough = Question { start: setting.first(), guess, step: 100, side, attempt: &rough_attempt };
-        let mut first = searcher.answer(&[rough])?.remove(0);
-        let refined = setting.sampling.refined(healthy, &first).filter(|_| setting.is_rate());
-        let setting = Setting { sampling: refined.unwrap_or(setting.sampling), ..setting };
-        let without_faults =
-            Question { attempt: &|value, seed, detail| attempt(&setting, value, seed, detail), ..rough };
-        if let Some((start, _)) = first.median().filter(|_| refined.is_some()) {
-            let exact = searcher.answer(&[Question { start, guess: None, step: 4, ..without_faults }])?.remove(0);
-            first = exact.with_lower_trials_of(first);
-        }
-        let mut faulty = limits(&mut first, without_faults, &setting, &mut situation, &mut searcher)?;
-        situation.sampling = setting.sampling;
-        if setting.is_rate() {
-            judge_samples(&mut first, faulty.as_mut(), &mut situation);
-        }
-        if !is_of_faults {
-            relief::add(&mut first, healthy, &setting);
-        }
-        searcher.control.step(searcher.runs, None)?;
-        let is_load = setting.is_rate() && written.pattern == SERVICES;
-        let recovery = if is_load { recovery(healthy, &first, situation.sampling, &mut searcher)? } else { None };
-        if let Some((overload, _)) = &recovery {
-            situation.note_short_overload(overload.lasts);
-        }
-        let (rate, lost, notes) = (options.rate, options.lose.clone(), std::mem::take(&mut situation.notes));
-        Ok(Capacity { setting, written, healthy: first, faulty, recovery, rate, lost, notes, situation })
+        warm_up::search(situation, written, &mut |situation, written| {
+            search(situation, written, rate.clone(), options, control)
+        })
     })
+}
+
+/// Answers all questions about a situation. `written` is its run without faults.
+fn search(
+    mut situation: Situation,
+    written: RunReport,
+    rate: Setting,
+    options: &Options,
+    control: &mut Control,
+) -> Result<Capacity> {
+    let guess = question::nearly_full(rate.first(), &written).filter(|_| options.vary.is_none());
+    let bound = if written.pattern == SERVICES { situation.bound_failures(&rate, options)? } else { None };
+    let healthy = &situation.without_faults().with(bound.as_slice())?;
+    let written = if bound.is_some() { healthy.run(&[], None)? } else { written };
+    let setting = match &options.vary {
+        Some(key) => situation.setting(key)?,
+        None => rate,
+    };
+    situation.note_autoscalers(&setting);
+    // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
+    situation.subject.read(&setting.changes(&situation.subject, setting.start).unwrap_or_default())?;
+
+    let seeds = (0..u64::from(options.seeds)).map(|number| written.seed.wrapping_add(number)).collect();
+    let mut searcher = Searcher { seeds, runs: 0, control };
+    let is_of_faults = setting.is_of_faults();
+    let attempt = |setting: &Setting, value, seed, detail| match is_of_faults {
+        // Without faults no value makes a difference, and only the first seed is asked for.
+        true => Ok((question::unmet(&written).next().is_none(), written.clone())),
+        false => question::objective(healthy, setting, value, seed, detail),
+    };
+    let side = setting.is_rate().then_some(Side::Below);
+    let rough_setting = setting.clone();
+    let rough_attempt = |value, seed, detail| attempt(&rough_setting, value, seed, detail);
+    let rough = Question { start: setting.first(), guess, step: 100, side, attempt: &rough_attempt };
+    let mut first = searcher.answer(&[rough])?.remove(0);
+    let refined = setting.sampling.refined(healthy, &first).filter(|_| setting.is_rate());
+    let setting = Setting { sampling: refined.unwrap_or(setting.sampling), ..setting };
+    let without_faults = Question { attempt: &|value, seed, detail| attempt(&setting, value, seed, detail), ..rough };
+    if let Some((start, _)) = first.median().filter(|_| refined.is_some()) {
+        let exact = searcher.answer(&[Question { start, guess: None, step: 4, ..without_faults }])?.remove(0);
+        first = exact.with_lower_trials_of(first);
+    }
+    let mut faulty = limits(&mut first, without_faults, &setting, &mut situation, &mut searcher)?;
+    situation.sampling = setting.sampling;
+    if setting.is_rate() {
+        judge_samples(&mut first, faulty.as_mut(), &mut situation);
+    }
+    if !is_of_faults {
+        relief::add(&mut first, healthy, &setting);
+    }
+    searcher.control.step(searcher.runs, None)?;
+    let is_load = setting.is_rate() && written.pattern == SERVICES;
+    let recovery = if is_load { recovery(healthy, &first, situation.sampling, &mut searcher)? } else { None };
+    if let Some((overload, _)) = &recovery {
+        situation.note_short_overload(overload.lasts);
+    }
+    let (rate, lost, notes) = (options.rate, options.lose.clone(), std::mem::take(&mut situation.notes));
+    Ok(Capacity { setting, written, healthy: first, faulty, recovery, rate, lost, notes, situation })
 }
 
 /// Completes the limit without faults, and finds that with them if there are any. Of several places, the situation loses the one that costs most.

@@ -266,7 +266,7 @@ pub(super) fn nearly_full(rate: u64, run: &RunReport) -> Option<u64> {
     (rate * 2..=rate * 32).contains(&guess).then(|| search::rounded(guess))
 }
 
-/// An overload for the first quarter of a run, and a lower rate after it.
+/// An overload for the first quarter of a run after its warm-up, and a lower rate after it.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Overload {
@@ -290,25 +290,28 @@ impl Overload {
         let subject = subject.with(&subject.at_rate(setting::rate(capacity))).ok()?;
         let scaled = subject.scaled(None).into_iter().flat_map(|service| service.changes);
         let subject = subject.with(&scaled.collect::<Vec<_>>()).ok()?;
-        let lasts = duration / 4;
-        let slow = percentile_99(&at_capacity.stats.series).times(2);
-        let normal = Normal::of(&counts(&at_capacity.stats.series, slow), at_capacity.stats.series.width());
+        let measured = duration - subject.measure_from;
+        let lasts = measured / 4;
+        let series = &at_capacity.stats.series;
+        let slow = percentile_99(series.bins()).times(2);
+        let first = subject.measure_from.as_nanos() / series.width().as_nanos();
+        let normal = Normal::of(&counts(series, slow)[first as usize..], series.width());
         let is_normal = |run: &RunReport, peak| {
             let series = &run.stats.series;
             normal.at(peak).holds_at_end(&counts(series, slow), series.width()) && backlog(run).is_none()
         };
         let peak = [2, 4, 8, 16].map(|factor| setting::rate(capacity * factor)).into_iter().find(|peak| {
-            let changes = [Intervention::rate(*peak), Intervention::duration(lasts)];
+            let changes = [Intervention::rate(*peak), subject.measuring(lasts)];
             let run = subject.without(&["expect"]).run(&changes, None);
             run.is_ok_and(|run| run.end == End::Finished && !is_normal(&run, *peak))
         })?;
         // The instances that an overload calls for may do harm of their own, as when they exhaust a database.
-        let watched = duration - lasts + subject.time_to_scale();
+        let watched = measured - lasts + subject.time_to_scale();
         // A message that failed during the overload is still in its queue until it is delivered again.
         let pause = subject.config.queues.values().map(|queue| queue.redeliver_after).max().unwrap_or_default();
         let watched = watched.max(pause.times(2).min(watched.times(MOST_FOR_REDELIVERY)));
         Some(Self {
-            subject: subject.with(&[Intervention::duration(lasts + watched)]).ok()?,
+            subject: subject.with(&[subject.measuring(lasts + watched)]).ok()?,
             normal,
             slow,
             messages: messages_left(at_capacity),
@@ -326,10 +329,13 @@ impl Overload {
     /// Whether the system recovers if the load falls to this rate.
     pub(super) fn recovers(&self, millihertz: u64, seed: u64) -> Attempt {
         let rate = setting::rate(millihertz);
-        let points = [(self.lasts, self.peak), (self.lasts + Span::from_millis(1), rate)];
+        let (begins, step) = (self.subject.measure_from, Span::from_millis(1));
+        let ends = begins + self.lasts;
+        let warm_up = [(begins, rate), (begins + step, self.peak)].into_iter().filter(|_| !begins.is_zero());
+        let points = Vec::from_iter(warm_up.chain([(ends, self.peak), (ends + step, rate)]));
         let run = self.subject.run(&[Intervention::curve(&points)], Some(seed)).map_err(|_| None)?;
         let recovers =
-            |normal: Normal, slices: &[Count]| normal.recovery(slices, run.stats.series.width(), self.lasts).is_some();
+            |normal: Normal, slices: &[Count]| normal.recovery(slices, run.stats.series.width(), ends).is_some();
         // Clients do not notice the backlog of a queue. It is gone if about as few messages are left as usual.
         let is_drained = messages_left(&run) <= self.messages * 2 + millihertz / 1_000 + 5;
         Ok((recovers(self.normal.at(rate), &counts(&run.stats.series, self.slow)) && is_drained, run))

@@ -67,7 +67,7 @@ impl Sampling {
         let is_free = self.is_after_loss || !file.has_faults();
         let needed =
             Span::from_secs((self.requests.min(self.affordable) * 1_000).div_ceil(millihertz.max(1))).min(self.longest);
-        (is_free && needed > file.duration).then_some(needed)
+        Some(file.measure_from + needed).filter(|duration| is_free && *duration > file.duration)
     }
 }
 

@@ -3,7 +3,7 @@
 use super::sample::Sampling;
 use super::search::rounded;
 use crate::changes::{self, Intervention, Key, get};
-use crate::what_if::{Scaled, Subject};
+use crate::what_if::{FAULTS, Scaled, Subject};
 use crate::{Error, Result};
 use faultlab_architecture::Cores;
 use faultlab_core::engine::printable::thousands;
@@ -127,7 +127,7 @@ impl Setting {
     pub(super) fn rate(subject: &Subject, run: &RunReport, sampling: Sampling) -> Self {
         let peak = subject.curve().iter().map(|(_, rate)| rate.as_millihertz()).max();
         let written = get(&subject.written, &["workload", "pace", "rate"]).and_then(read).map(|(_, rate)| rate);
-        let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.duration.as_nanos().max(1));
+        let asked = u128::from(run.stats.invoked) * 1_000_000_000_000 / u128::from(run.measured().as_nanos().max(1));
         let start = peak.or(written).unwrap_or(rounded(asked as u64).max(1_000));
         Self {
             path: None,
@@ -170,6 +170,10 @@ impl Setting {
 
     pub fn is_rate(&self) -> bool {
         self.path.is_none()
+    }
+
+    pub(super) fn is_of_faults(&self) -> bool {
+        self.path.as_ref().is_some_and(|key| FAULTS.contains(&&*key.0[0]))
     }
 
     /// Whether it is this setting of a service.

@@ -84,7 +84,7 @@ impl Situation {
     /// Returns the run without faults, and the rate as a setting.
     pub(super) fn lengthen(&mut self, options: &Options) -> Result<(RunReport, Setting)> {
         let run = |situation: &Self| situation.without_faults().run_with_graph(&[]);
-        let is_fixed = self.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
+        let is_fixed = self.subject.has_faults() && options.lose.is_none() || !self.subject.curve().is_empty();
         let mut written = run(self)?;
         self.sampling = self.sampling.within_events(&self.subject, &written);
         let mut rate = Setting::rate(&self.subject, &written, self.sampling);
@@ -153,6 +153,18 @@ impl Situation {
         Ok((written, rate))
     }
 
+    /// Lets each run warm up for so long.
+    pub(super) fn warm_up(&mut self, length: Span) -> Result<()> {
+        self.subject.warming_up(length).into_iter().try_for_each(|change| self.apply(change))?;
+        // Random faults lose nothing by beginning later, unless they end before that.
+        let later = Key::of(&["nemesis", "from"]).set(length);
+        let is_early = self.subject.nemesis_from().is_some_and(|from| from < length);
+        if is_early && self.subject.read(std::slice::from_ref(&later)).is_ok() {
+            self.apply(later)?;
+        }
+        Ok(())
+    }
+
     /// Changes the subject, in place of an earlier change of the same setting.
     fn apply(&mut self, change: Intervention) -> Result<()> {
         self.subject = self.subject.with(std::slice::from_ref(&change))?;
@@ -170,7 +182,7 @@ impl Situation {
         let after = |duration: Span| warmup.max(Span::from_secs(duration.as_nanos().div_ceil(3_000_000_000)));
         if unfinished_release(written).is_none() {
             let spare = warmup.max(written.duration / 4);
-            let is_early = spare < written.duration && {
+            let is_early = spare < written.measured() && {
                 let shorter = self.without_faults().run(&[Intervention::duration(written.duration - spare)], None)?;
                 unfinished_release(&shorter).is_none()
             };
@@ -252,11 +264,7 @@ impl Situation {
     /// The file with its faults, or with the loss of each of its places.
     pub(super) fn with_faults(&self) -> Result<Vec<Subject>> {
         let others = self.places.iter().skip(1).map(|(_, fault)| self.subject.with(std::slice::from_ref(fault)));
-        self.has_faults().then(|| Ok(self.subject.clone())).into_iter().chain(others).collect()
-    }
-
-    fn has_faults(&self) -> bool {
-        self.subject.has_faults()
+        self.subject.has_faults().then(|| Ok(self.subject.clone())).into_iter().chain(others).collect()
     }
 
     pub(super) fn without_faults(&self) -> Subject {
@@ -271,8 +279,11 @@ impl Situation {
         }
         let healthy = least_success(&self.without_faults(), rate)?;
         // Nothing may fail because of a loss that all callers know of.
-        let faulty =
-            if self.has_faults() && options.lose.is_none() { least_success(&self.subject, rate)? } else { healthy };
+        let faulty = if self.subject.has_faults() && options.lose.is_none() {
+            least_success(&self.subject, rate)?
+        } else {
+            healthy
+        };
         let with_faults = if faulty == healthy { String::new() } else { format!(", and {faulty} with the faults") };
         self.notes
             .push(format!("The file does not say how many requests must succeed. Here it is {healthy}{with_faults}."));

@@ -8,7 +8,7 @@ use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
 use super::{Options, guesses, objective};
 use crate::changes::{Action, Intervention, Key, TimedFault, as_arguments};
-use crate::what_if::{Subject, backlog, chance, counts, dead_letters, outcomes};
+use crate::what_if::{Course, Subject, WARM_UPS, backlog, chance, counts, dead_letters, outcomes};
 use crate::{Error, Result};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::{Rate, Share, Span};
@@ -50,27 +50,53 @@ pub(super) struct Experiment {
     pub(super) strained: Vec<String>,
     /// The file with its `[expect]`.
     pub(super) objective: Table,
-    /// The healthy samples, by the index of their length.
-    baselines: Runner<usize, Baseline>,
+    /// The healthy samples, by the index of their length. There is none if a run reached its limit of events.
+    baselines: Runner<usize, Option<Baseline>>,
     /// The runs with a failure, by its name and their changes.
     losses: Runner<Vec<String>, Loss>,
 }
 
 /// A run without a fault.
 #[derive(Clone, Debug)]
-enum Baseline {
-    Healthy(Arc<Outcomes>),
-    /// It reached its limit of events.
-    Stopped,
-    Collapsed,
+struct Baseline {
+    outcomes: Arc<Outcomes>,
+    collapses: bool,
 }
 
 impl Experiment {
     pub(super) fn new(file: &Subject, options: &Options) -> Result<Self> {
+        let mut experiment = Self::as_written(file, options)?;
+        if file.chooses_its_start() {
+            return Ok(experiment);
+        }
+        let mut attempts = 0..WARM_UPS;
+        while let Some(length) = experiment.longer_warm_up()? {
+            if attempts.next().is_none() {
+                let message = format!("{}: the system is not steady until {length} or later", file.name);
+                return Err(Error::input(message, "say with `measure_from` for how long it warms up"));
+            }
+            experiment = Self::as_written(&file.with(&file.warming_up(length))?, options)?;
+            experiment.notes.extend(experiment.subject.note_on_warm_up());
+        }
+        Ok(experiment)
+    }
+
+    /// A longer warm-up, if the system does worse at first than later on.
+    fn longer_warm_up(&self) -> Result<Option<Span>> {
+        let course = |system: &Self| {
+            let sample = system.healthy_sample(self.watched_rung())?;
+            Ok(sample.map(|sample| Course::of_outcomes(&sample.outcomes)))
+        };
+        let Some(run) = course(self)? else { return Ok(None) };
+        self.subject.longer_warm_up(&run, self.healthy.seed, |seed| course(&self.with_seed(seed)?))
+    }
+
+    /// With the warm-up that the file has.
+    fn as_written(file: &Subject, options: &Options) -> Result<Self> {
         let mut sampling = Sampling { lasts: options.lasts.unwrap_or(USUAL), seeds: 1 };
         check(sampling.lasts, options)?;
         let Steady { subject, peak, notes } = Steady::of(file, sampling.lasts)?;
-        let run = |sampling: Sampling| subject.run_with_graph(&[Intervention::duration(sampling.healthy())]);
+        let run = |sampling: Sampling| subject.run_with_graph(&[subject.measuring(sampling.healthy())]);
         let mut healthy = run(sampling)?;
         // Each longer run may show slower answers, or the first requests at all.
         for _ in 0..5 {
@@ -86,7 +112,7 @@ impl Experiment {
             ));
         }
         let has_queues = !outcomes(&healthy).queues.is_empty();
-        let strained = if has_queues { strained_queues(&subject, healthy.duration.times(4))? } else { Vec::new() };
+        let strained = if has_queues { strained_queues(&subject, healthy.measured().times(4))? } else { Vec::new() };
         Ok(Self { peak, notes, strained, ..Self::of_run(subject, healthy, sampling.seeds, &file.written, options) })
     }
 
@@ -106,12 +132,13 @@ impl Experiment {
     }
 
     fn of_run(subject: Subject, healthy: RunReport, seeds: u64, objective: &Table, options: &Options) -> Self {
+        let measure_from = subject.measure_from;
         Self {
             subject,
             peak: None,
             notes: Vec::new(),
             strained: Vec::new(),
-            lasts: healthy.duration / (2 * seeds),
+            lasts: (healthy.duration - measure_from) / (2 * seeds),
             seeds,
             options: options.clone(),
             standards: Standards::of(objective, outcomes(&healthy)),
@@ -124,7 +151,11 @@ impl Experiment {
 
     /// The healthy run that is as long as a failure is watched.
     fn watched_baseline(&self) -> Result<Option<Arc<Outcomes>>> {
-        self.baseline(self.rung(self.begins() + self.lasts + self.watched()))
+        self.baseline(self.watched_rung())
+    }
+
+    fn watched_rung(&self) -> usize {
+        self.rung(self.begins() + self.lasts + self.watched())
     }
 
     /// A run that is also long enough for the objective, which may hang on one request in a thousand. If that does not come to its
@@ -232,10 +263,12 @@ impl Experiment {
     }
 
     fn has_backlog_for_long(&self) -> Result<bool> {
-        let run = self.subject.run(&[Intervention::duration((self.healthy.duration / 2).max(USUAL).times(8))], None)?;
+        let run =
+            self.subject.run(&[self.subject.measuring((self.healthy.measured() / 2).max(USUAL).times(8))], None)?;
         Ok(backlog(&run).is_some())
     }
 
+    /// How long after the warm-up a fault begins. All times and lengths of runs count from there.
     pub(super) fn begins(&self) -> Span {
         self.lasts.times(2) / 5
     }
@@ -265,7 +298,8 @@ impl Experiment {
     /// The changes for a run of this `length` with a fault that `lasts` so long.
     fn changes_for(&self, target: &Target, fault: Fault, lasts: Span, length: Span) -> Vec<Intervention> {
         let who = Value::from(target.nodes.clone());
-        let entry = |lasts, action| TimedFault { at: self.begins(), lasts: Some(lasts), action };
+        let at = self.subject.measure_from + self.begins();
+        let entry = |lasts, action| TimedFault { at, lasts: Some(lasts), action };
         let timed = |action| Intervention::faults([entry(lasts, action)]);
         let outlasting = |action| Intervention::faults([entry(self.failover(target) + lasts, action)]);
         // A crashed instance is away until it has started again. That time is part of the fault, so that the four can be compared.
@@ -282,9 +316,9 @@ impl Experiment {
             Fault::Failover => outlasting(Action::Crash(who)),
             Fault::SilentFailover => outlasting(Action::Partition([who, "*".into()])),
             Fault::Peak | Fault::Growth | Fault::LongPeak => timed(Action::Surge(self.options.peak)),
-            Fault::Rollout => Key::service(&target.name, &["release", "at"]).set(self.begins()),
+            Fault::Rollout => Key::service(&target.name, &["release", "at"]).set(at),
         };
-        [&target.setup[..], &[Intervention::duration(length), failure]].concat()
+        [&target.setup[..], &[self.subject.measuring(length), failure]].concat()
     }
 
     fn failover(&self, primary: &Target) -> Span {
@@ -399,23 +433,25 @@ impl Experiment {
     }
 
     fn baseline(&self, rung: usize) -> Result<Option<Arc<Outcomes>>> {
-        let length = self.lasts.times(LENGTHS[rung]);
-        let baseline = self.baselines.try_run(rung, || -> Result<_> {
-            if length == self.healthy.duration && self.seeds == 1 {
-                return Ok(Baseline::Healthy(outcomes(&self.healthy).clone().into()));
+        match self.healthy_sample(rung)? {
+            Some(Baseline { collapses: true, .. }) => {
+                let length = self.lasts.times(LENGTHS[rung]);
+                Err(self.unhealthy(&format!("within {length} most requests fail or are late")))
             }
-            let sample = self.sample(&[Intervention::duration(length)])?;
-            Ok(match sample.is_complete() {
-                true if self.standards.collapses(&sample.outcomes) => Baseline::Collapsed,
-                true => Baseline::Healthy(sample.outcomes.into()),
-                false => Baseline::Stopped,
-            })
-        });
-        match baseline? {
-            Baseline::Healthy(outcomes) => Ok(Some(outcomes)),
-            Baseline::Collapsed => Err(self.unhealthy(&format!("within {length} most requests fail or are late"))),
-            Baseline::Stopped => Ok(None),
+            sample => Ok(sample.map(|sample| sample.outcomes)),
         }
+    }
+
+    fn healthy_sample(&self, rung: usize) -> Result<Option<Baseline>> {
+        let length = self.lasts.times(LENGTHS[rung]);
+        self.baselines.try_run(rung, || {
+            if rung == 0 && self.seeds == 1 {
+                return Ok(Some(Baseline { outcomes: outcomes(&self.healthy).clone().into(), collapses: false }));
+            }
+            let sample = self.sample(&[self.subject.measuring(length)])?;
+            let collapses = self.standards.collapses(&sample.outcomes);
+            Ok(sample.is_complete().then(|| Baseline { outcomes: sample.outcomes.into(), collapses }))
+        })
     }
 }
 

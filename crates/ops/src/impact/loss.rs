@@ -202,7 +202,7 @@ pub(super) struct Standards(pub(super) BTreeMap<String, Standard>);
 impl Standards {
     pub(super) fn of(file: &Table, healthy: &Outcomes) -> Self {
         let standard = |(name, series, is_queue): (&String, &Series, bool)| {
-            let usual = percentile_99(series);
+            let usual = percentile_99(series.bins());
             let objective = objective::late_after(file, is_queue);
             // If most healthy answers miss the objective, it would hide every failure.
             let objective = objective.filter(|objective| {

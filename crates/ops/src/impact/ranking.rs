@@ -3,7 +3,7 @@
 use super::experiment::Experiment;
 use super::{Cure, Fault, Loss, Scope, Target, notes, objective};
 use crate::Result;
-use crate::changes::{Intervention, applied};
+use crate::changes::applied;
 use faultlab_check::Verdict;
 use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Rate, Share, Span, Text};
@@ -235,7 +235,7 @@ impl Ranking {
             let changes = [experiment.changes(target, fault, loss), cure.interventions.clone()].concat();
             variants.insert(format!("{}, with {}", fault.name(), cure.name), applied(Table::new(), &changes)?.into());
         }
-        let mut file = experiment.subject.table(&[Intervention::duration(experiment.lasts.times(2))])?;
+        let mut file = experiment.subject.table(&[experiment.subject.measuring(experiment.lasts.times(2))])?;
         let what = match row.losses[..] {
             [(fault, _)] => format!("{} {}", row.target.name, fault.verb()),
             _ => format!("{} fails", row.target.label()),

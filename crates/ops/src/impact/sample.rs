@@ -56,7 +56,7 @@ impl Sampling {
 
 /// Whether the budget gives a fault of the usual length too few requests of this run's load.
 pub(super) fn is_too_quiet(healthy: &RunReport) -> bool {
-    USUAL.times(MAX_SEEDS * healthy.stats.invoked / FEWEST) < healthy.duration
+    USUAL.times(MAX_SEEDS * healthy.stats.invoked / FEWEST) < healthy.measured()
 }
 
 /// The seed of one run of a sample. Comparisons count up from the file's seed, and their samples must not overlap.

@@ -4,11 +4,10 @@
 //! and no batch job.
 
 use crate::Result;
-use crate::changes::{Intervention, Key};
+use crate::changes::Key;
 use crate::what_if::Subject;
-use faultlab_architecture::operations::Release;
 use faultlab_core::engine::printable::count;
-use faultlab_core::engine::{Rate, Share, Span};
+use faultlab_core::engine::{Rate, Span};
 use faultlab_report::graph::{Call, Kind};
 
 /// The tables of a file that would disturb the experiment, or judge it by the wrong measure.
@@ -28,15 +27,13 @@ impl Steady {
     pub(super) fn of(file: &Subject, lasts: Span) -> Result<Self> {
         let peak = file.load.curve.as_ref().map(|curve| curve.peak());
         let mut changes =
-            [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), without_releases(file), file.aged_caches()].concat();
+            [peak.map_or(Vec::new(), |peak| file.at_rate(peak)), file.without_releases(), file.aged_caches()].concat();
         let mut notes = Vec::from_iter(file.notes().into_iter().chain(file.note_on_brokers()));
+        for (name, load) in file.batch_jobs() {
+            changes.push(Key::service(name, &["load"]).set(load.rate));
+            notes.push(format!("The load of {name} goes on all the time, because a failure may come while it does."));
+        }
         for (name, settings) in file.services() {
-            if let Some(load) = settings.load.filter(|load| load.0.lasts.is_some() || !load.0.from.is_zero()) {
-                changes.push(Key::service(name, &["load"]).set(load.0.rate));
-                notes.push(format!(
-                    "The load of {name} goes on all the time, because a failure may come while it does."
-                ));
-            }
             if let Some(ttl) = settings.cache.map(|cache| cache.0.ttl).filter(|ttl| *ttl > lasts / 2) {
                 notes.push(format!(
                     "The cache of {name} keeps answers for {ttl}, so it hides a short failure of what {name} calls. A --for well above \
@@ -61,32 +58,15 @@ impl Steady {
 /// The queues in which messages wait for a consumer during three quarters of a run. Just above the limit of its consumers, a backlog
 /// grows too slowly to be told from chance, but it hardly ever empties.
 pub(super) fn strained_queues(subject: &Subject, length: Span) -> Result<Vec<String>> {
-    let run = subject.run_with_graph(&[Intervention::duration(length)])?;
+    let run = subject.run_with_graph(&[subject.measuring(length)])?;
     let Some(graph) = run.graph() else { return Ok(Vec::new()) };
+    let measured = length.as_nanos().div_ceil(graph.slice.as_nanos()) as usize;
     let is_strained = |delivery: &&Call| {
         let [queue, consumer] = [delivery.from, delivery.to].map(|node| &graph.nodes[node]);
         let waiting = queue.slices.iter().filter(|slice| slice.mean_queue > 0).count();
         // Messages also wait after a failed delivery.
         let is_for_consumer = consumer.is_full() || consumer.total.errors.sum() == 0;
-        queue.kind == Kind::Queue && is_for_consumer && waiting * 4 > graph.slices() * 3
+        queue.kind == Kind::Queue && is_for_consumer && waiting * 4 > measured * 3
     };
     Ok(graph.calls.iter().filter(is_strained).map(|delivery| graph.nodes[delivery.from].name.clone()).collect())
-}
-
-/// The changes that put off the file's own releases beyond any run, and make their versions sound. They keep their way of rolling out.
-fn without_releases(file: &Subject) -> Vec<Intervention> {
-    let mut changes = Vec::new();
-    for (name, settings) in file.services() {
-        let Some(release) = settings.release else { continue };
-        let sound = Release {
-            at: Span::from_secs(100_000 * 3_600),
-            errors: Share::NEVER,
-            errors_after: Span::ZERO,
-            errors_above: Share::NEVER,
-            converts: false,
-            ..release.0
-        };
-        changes.push(file.set(name, "release", &sound));
-    }
-    changes
 }

@@ -6,11 +6,13 @@ mod places;
 mod results;
 mod scaled;
 mod settings;
+mod warm_up;
 
 pub(super) use normal::{Normal, chance, counts, percentile_99};
 pub(super) use results::{backlog, dead_letters, failing_optional_calls, outcomes, own_requests, unfinished_release};
 pub(super) use scaled::Scaled;
 pub(super) use settings::all_named;
+pub(super) use warm_up::{Course, WARM_UPS};
 
 use crate::changes::{self, Intervention};
 use crate::load::max_events;
@@ -48,6 +50,8 @@ pub(super) struct Subject {
     pub(super) config: Config,
     pub(super) load: Load,
     pub(super) duration: Span,
+    /// When the warm-up ends.
+    pub(super) measure_from: Span,
     pub(super) faults: Vec<FaultTable>,
     /// Its nodes, each in its zone and on its machine.
     pub(super) nodes: Vec<NodeInfo>,
@@ -79,6 +83,7 @@ impl Subject {
         let complete = scenario.document().0;
         let (config, load) = architecture(scenario.pattern(), &complete);
         let (duration, faults) = (read(complete.get("duration")), read(complete.get("fault")));
+        let measure_from = read(complete.get("measure_from"));
         Self {
             name,
             pattern,
@@ -87,6 +92,7 @@ impl Subject {
             config,
             load,
             duration,
+            measure_from,
             faults,
             nodes: scenario.placement(),
             cancellation,

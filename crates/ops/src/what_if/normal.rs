@@ -25,8 +25,8 @@ pub(crate) fn counts(series: &Series, late_after: Span) -> Vec<Count> {
 }
 
 /// The 99th percentile of the latency; zero if nothing succeeded.
-pub(crate) fn percentile_99(series: &Series) -> Span {
-    let mut buckets: Vec<(Span, u64)> = series.bins().iter().flat_map(|bin| bin.latency.buckets()).collect();
+pub(crate) fn percentile_99(slices: &[Bin]) -> Span {
+    let mut buckets: Vec<(Span, u64)> = slices.iter().flat_map(|bin| bin.latency.buckets()).collect();
     buckets.order_by_key(|(latency, _)| *latency);
     let mut above = buckets.iter().map(|(_, count)| count).sum::<u64>() / 100;
     while let Some((latency, count)) = buckets.pop() {

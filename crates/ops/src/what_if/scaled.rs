@@ -49,7 +49,7 @@ impl Subject {
 
     /// The services that have an autoscaler, by the demand in a run of this length or of the file's.
     pub(crate) fn scaled(&self, length: Option<Span>) -> Vec<Scaled> {
-        let length = length.map(Intervention::duration);
+        let length = length.map(|length| self.measuring(length));
         let with_sizes = |halvings| {
             let sized = |it: Autoscaled| self.sized(it, it.sampled(halvings), it.sampled(halvings));
             self.autoscaled().flat_map(sized).chain(length.clone()).collect::<Vec<_>>()

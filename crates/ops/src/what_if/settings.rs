@@ -3,13 +3,18 @@
 use super::Subject;
 use crate::changes::{Intervention, Key};
 use crate::changes::{entries, get};
+use faultlab_architecture::brief::Brief;
 use faultlab_architecture::calls::{Call, CallSettings, Limit, Pool};
-use faultlab_architecture::{Route, Service, service_in};
-use faultlab_core::engine::{Rate, Span};
+use faultlab_architecture::operations::Release;
+use faultlab_architecture::{OwnLoad, Route, Service, service_in};
+use faultlab_core::engine::{Rate, Share, Span};
 use faultlab_experiment::minimal;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
+
+/// A moment that no run reaches.
+const NEVER: Span = Span::from_secs(100_000 * 3_600);
 
 impl Subject {
     pub(crate) fn services(&self) -> impl Iterator<Item = (&str, &Service)> {
@@ -75,20 +80,10 @@ impl Subject {
         self.call_settings(service).filter_map(|(key, settings)| Some((key, settings.pool?.0)))
     }
 
-    /// The rate limits of all services and calls, each with its key.
+    /// The rate limits that the file has, each with its key. A call goes by its index, because several may have one target.
     pub(crate) fn rate_limits(&self) -> Vec<(Key, Limit)> {
-        let mut limits = vec![
-            (Key::of(&["workload", "call", "limit"]), self.load.call.limit),
-            (Key::of(&["config", "calls", "limit"]), self.config.calls.limit),
-        ];
-        for name in self.config.services.keys().chain(self.config.queues.keys()) {
-            limits.extend(self.keyed_calls(name).into_iter().map(|(key, call)| (key.join(&["limit"]), call.limit)));
-        }
-        for (name, service) in self.services() {
-            limits.push((Key::service(name, &["limit"]), service.limit));
-            limits.push((Key::service(name, &["limit_per_caller"]), service.limit_per_caller));
-        }
-        limits.into_iter().filter_map(|(key, limit)| Some((key, limit?.0))).collect()
+        let written = ["limit", "limit_per_caller"].into_iter().flat_map(|name| all_named(&self.written, name));
+        written.filter_map(|(key, value)| Some((key, value.clone().try_into::<Brief<Limit>>().ok()?.0))).collect()
     }
 
     /// The first call to a service in each list of calls, with the name of its caller.
@@ -112,6 +107,30 @@ impl Subject {
     pub(crate) fn aged_caches(&self) -> Vec<Intervention> {
         let cached = self.services_with(|service| service.cache.is_some() && service.aged_cache.is_none());
         cached.into_iter().map(|name| Key::service(name, &["aged_cache"]).set(true)).collect()
+    }
+
+    /// The changes that put off the file's own releases beyond any run, and make their versions sound. They keep their way of rolling out.
+    pub(crate) fn without_releases(&self) -> Vec<Intervention> {
+        let sound = |release: Release| Release {
+            at: NEVER,
+            errors: Share::NEVER,
+            errors_after: Span::ZERO,
+            errors_above: Share::NEVER,
+            converts: false,
+            ..release
+        };
+        self.services().filter_map(|(name, it)| Some(self.set(name, "release", &sound(it.release?.0)))).collect()
+    }
+
+    /// The own loads that begin late or last only for a while, each with the name of its service.
+    pub(crate) fn batch_jobs(&self) -> impl Iterator<Item = (&str, OwnLoad)> {
+        let loads = self.services().filter_map(|(name, it)| Some((name, it.load?.0)));
+        loads.filter(|(_, load)| load.lasts.is_some() || !load.from.is_zero())
+    }
+
+    /// The changes that put off those too.
+    pub(crate) fn without_batch_jobs(&self) -> Vec<Intervention> {
+        self.batch_jobs().map(|(name, _)| Key::service(name, &["load", "from"]).set(NEVER)).collect()
     }
 
     /// The changes that make clients ask at a steady rate.

@@ -39,6 +39,10 @@ pub(crate) struct Scenario {
     pub seed: u64,
     /// How long the run is, in simulated time.
     pub duration: Span,
+    /// When the warm-up ends. Operations that end earlier do not count for the success rate, the latency or the uptime.
+    /// Properties and counters cover the whole run.
+    #[serde(default)]
+    pub measure_from: Span,
     /// The pattern's own settings.
     #[serde(default)]
     pub config: OwnTable,

@@ -35,6 +35,7 @@ const TOP: &[&str] = &[
     "about",
     "seed",
     "duration",
+    "measure_from",
     "config",
     "workload",
     "network",

@@ -7,7 +7,7 @@ use super::diagnostic::{help_for, nearest};
 use serde_json::Value;
 
 /// In a table, words that people write, and the setting that they mean with an example.
-const MEANT: [(&str, &[&str], &str); 20] = [
+const MEANT: [(&str, &[&str], &str); 21] = [
     ("story", &["steps", "captions"], "[[story.step]] above each caption"),
     ("fault", &["time", "when", "start", "starts", "begin", "begins", "from", "after"], "`at`, as in at = \"2s\""),
     (
@@ -34,6 +34,7 @@ const MEANT: [(&str, &[&str], &str); 20] = [
     ("network", &["drop", "drop_rate", "packet_loss", "error_rate"], "`loss`, as in loss = \"2%\""),
     ("disk", &["latency", "fsync", "delay"], "`sync`, as in sync = \"1ms\""),
     ("", &["name", "claim", "description"], "`title`, as in title = \"What the scenario shows\""),
+    ("", &["warmup", "warm_up"], "`measure_from`, as in measure_from = \"10s\""),
     ("", &["time", "length", "runtime", "run_time", "end"], "`duration`, as in duration = \"20s\""),
     ("", &["faults"], "`fault`: write [[fault]] above each one"),
 ];

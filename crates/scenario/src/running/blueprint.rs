@@ -38,6 +38,7 @@ const REMOVED: Action = Action::Pause(Targets::Named(Vec::new()));
 pub(crate) struct Blueprint {
     pub(crate) seed: u64,
     pub(crate) duration: Span,
+    pub(super) measure_from: Time,
     /// The servers and clients, in their regions.
     pub(crate) nodes: Vec<NodeInfo>,
     pub(crate) machines: NodeSettings,
@@ -82,6 +83,7 @@ impl Blueprint {
         Self {
             seed,
             duration: file.duration,
+            measure_from: Time::ZERO + file.measure_from,
             machines: machines(file, &nodes),
             sync: file.disk.sync.distribution().clone(),
             network: link_settings(&file.network),

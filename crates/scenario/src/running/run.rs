@@ -269,6 +269,11 @@ impl RunReport {
         self.graph.as_ref()
     }
 
+    /// For how long its operations were counted: from the end of the warm-up until it was over.
+    pub fn measured(&self) -> Span {
+        self.ended.since(self.stats.measured_from())
+    }
+
     /// Why a property is unknown, if its monitor has said so.
     pub fn why_unknown(&self, property: &str) -> Option<&str> {
         self.observations.unknown.iter().find(|(name, _)| *name == property).map(|(_, why)| why.as_str())

@@ -114,6 +114,7 @@ pub(super) fn world<P: Protocol>(
     for (fault, by) in &run.late_copies {
         world.delay_copies(*fault, *by);
     }
+    world.measure_from(run.measure_from);
     run.latency_bounds.iter().for_each(|bound| world.mark_latency(*bound));
     if let Some(schedule) = &run.schedule {
         world.follow(schedule);

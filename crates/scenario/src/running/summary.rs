@@ -32,6 +32,9 @@ pub struct Summary {
     /// How long the run was to last.
     pub duration_ns: u64,
     pub ended_ns: u64,
+    /// When the warm-up ended, if there was one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub measure_from_ns: Option<u64>,
     pub events: u64,
     pub properties: Vec<PropertySummary>,
     pub expectations: Vec<ExpectationSummary>,
@@ -274,8 +277,9 @@ impl From<&RunReport> for Summary {
     fn from(report: &RunReport) -> Self {
         let stats = &report.stats;
         let nanos = |span: Option<Span>| span.map(Span::as_nanos);
-        let kilosecond =
-            |count: u64| (u128::from(count) * 1_000_000_000_000 / u128::from(report.ended.as_nanos().max(1))) as u64;
+        let kilosecond = |count: u64| {
+            (u128::from(count) * 1_000_000_000_000 / u128::from(report.measured().as_nanos().max(1))) as u64
+        };
         let messages = stats.kinds().into_iter().map(|(kind, counts)| (kind, MessageSummary::from(counts)));
         Self {
             format_version: 1,
@@ -292,6 +296,7 @@ impl From<&RunReport> for Summary {
             digest: report.digest.to_string(),
             duration_ns: report.duration.as_nanos(),
             ended_ns: report.ended.as_nanos(),
+            measure_from_ns: Some(stats.measured_from().as_nanos()).filter(|nanos| *nanos > 0),
             events: stats.events,
             properties: report.properties.iter().map(|property| explained(report, property)).collect(),
             expectations: report.expectations.iter().map(ExpectationSummary::from).collect(),

@@ -55,6 +55,9 @@ pub(super) fn problems(file: &Scenario, settings: &dyn AnyConfigured, locate: Lo
     }
     if file.duration.is_zero() {
         found.add(&["duration"], "the duration is 0s", "write such as duration = \"20s\"");
+    } else if file.measure_from >= file.duration {
+        let message = format!("the warm-up ends at {}, but the run is over at {}", file.measure_from, file.duration);
+        found.add(&["measure_from"], message, "choose an earlier `measure_from`, or a longer `duration`");
     }
     if file.network.max_in_flight == 0 {
         found.add(&["network", "max_in_flight"], "`max_in_flight` is 0, so no message arrives", "choose at least 1");

@@ -198,6 +198,7 @@ impl<P: Protocol> World<P> {
             }
         }
         self.stats.count_stuck(&waits);
+        self.stats.forget_warm_up();
         self.stats
     }
 

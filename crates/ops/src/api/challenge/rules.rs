@@ -72,7 +72,9 @@ pub(super) fn problem(text: &str, path: &[String], message: String, help: String
 fn reason(path: &[String]) -> String {
     let keys: Vec<&str> = path.iter().map(String::as_str).collect();
     let sentence = match keys[..] {
-        ["duration" | "limits", ..] => "a run of another length is no solution: the system must last for the whole run",
+        ["duration" | "measure_from" | "limits", ..] => {
+            "a run of another length is no solution: the system must last for the whole run"
+        }
         ["fault" | "nemesis", ..] => "changing the faults is no solution: they are what the system must survive",
         ["workload" | "operation", ..] => "changing the load is no solution: the users keep coming as they do",
         ["expect", "ignores" | "violates", ..] => "excusing a property is no solution: every property must hold",

@@ -37,6 +37,8 @@ pub(crate) struct Observer {
     /// When the slice began that is being filled, and when the next begins.
     began: Time,
     next: Time,
+    /// When the slice began in which the warm-up ended, once it has. Earlier ones have no numbers.
+    first: Option<Time>,
     services: Vec<Watched>,
     /// Ordered by caller and callee. The last slice of each is being filled.
     calls: Vec<Call>,
@@ -131,6 +133,7 @@ impl Observer {
             slice,
             began: Time::ZERO,
             next: Time::ZERO + slice,
+            first: (world.stats().measured_from() == Time::ZERO).then_some(Time::ZERO),
             first_calls: (0..services.len()).map(|from| calls.partition_point(|call| call.from < from)).collect(),
             services,
             calls,
@@ -198,6 +201,22 @@ impl Observer {
         self.next = end + self.slice;
     }
 
+    /// The warm-up is over, so all that was counted goes. Requests that are still open count as sent now.
+    #[cold]
+    fn forget_warm_up(&mut self) {
+        for Watched { service, now, latency, whole_latency, whole_usage, queue, .. } in &mut self.services {
+            let earlier = Numbers::over(&[Numbers::over(&service.slices), now.clone()]);
+            let requests = earlier.requests.saturating_sub(earlier.ended() + earlier.needless);
+            *now = Numbers { requests, queue: *queue, ..Numbers::default() };
+            for slice in &mut service.slices {
+                *slice = Numbers { instances: slice.instances, ..Numbers::default() };
+            }
+            (*latency, *whole_latency, *whole_usage) = Default::default();
+        }
+        self.calls.iter_mut().for_each(|call| call.slices.fill(CallNumbers::default()));
+        self.first = Some(self.began);
+    }
+
     /// A queue sends no more to a consumer that does not answer, so no request would show that a partition lies between them.
     fn see_cut_consumers(&mut self, world: &World<Msg>, queue: NodeId, service: usize) {
         for consumer in self.calls.iter().filter(|call| call.from == service).map(|call| call.to) {
@@ -250,6 +269,9 @@ impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
         if self.next <= world.now() {
             self.catch_up(world);
         }
+        if self.first.is_none() && world.now() >= world.stats().measured_from() {
+            self.forget_warm_up();
+        }
         let Some((node, exchange)) = world.last_exchange().filter(|(node, _)| world.is_up(*node)) else {
             if world.has_fault_changed() {
                 self.see_faults(world);
@@ -275,14 +297,18 @@ impl faultlab_scenario::Observer<Msg, CallGraph> for Observer {
 
     fn finish(mut self: Box<Self>, world: &World<Msg>) -> CallGraph {
         self.catch_up(world);
+        if self.first.is_none() {
+            self.forget_warm_up();
+        }
         self.close(world, world.now());
         self.mark_stalls(world);
+        let measured = world.now().since(self.first.unwrap_or_default());
         let whole = |watched: Watched| {
             let mut service = watched.service;
             service.total = Numbers::over(&service.slices);
             service.total.p50 = watched.whole_latency.quantile(500);
             service.total.p99 = watched.whole_latency.quantile(990);
-            watched.whole_usage.write_to(&mut service.total, world.now().since(Time::ZERO));
+            watched.whole_usage.write_to(&mut service.total, measured);
             service
         };
         let Self { slice, services, calls, faults_began, service_of, .. } = *self;

@@ -74,7 +74,8 @@ impl Tally {
 
     #[cold]
     fn begin(&mut self, world: &World<Msg>) -> &mut Outcomes {
-        let empty = |name: &String| (name.clone(), Series::new(world.until().since(Time::ZERO), SLICES));
+        let empty =
+            |name: &String| (name.clone(), Series::new(world.until().since(world.stats().measured_from()), SLICES));
         self.outcomes.insert(Outcomes {
             endpoints: self.endpoints.iter().map(empty).collect(),
             queues: self.queues.iter().map(|(name, _)| empty(name)).collect(),
@@ -88,14 +89,14 @@ impl Tally {
             HistoryEvent::Invoke { id, op, time, .. } => {
                 self.asked.resize(self.asked.len().max(id.0 as usize + 1), 0);
                 self.asked[id.0 as usize] = op.ask;
-                if let Some((_, series)) = self.outcomes(world).endpoints.get_mut(op.ask as usize) {
-                    series.at(time).unknown += 1;
+                if let Some(bin) = slice(&mut self.outcomes(world).endpoints, op.ask as usize, time, world) {
+                    bin.unknown += 1;
                 }
             }
             HistoryEvent::Return { id, outcome, invoked, time, .. } => {
                 let Some(ask) = self.asked.get(id.0 as usize).copied() else { return };
-                if let Some((_, series)) = self.outcomes(world).endpoints.get_mut(ask as usize) {
-                    end(series.at(invoked), (outcome == Outcome::Ok).then(|| time.since(invoked)));
+                if let Some(bin) = slice(&mut self.outcomes(world).endpoints, ask as usize, invoked, world) {
+                    end(bin, (outcome == Outcome::Ok).then(|| time.since(invoked)));
                 }
             }
         }
@@ -110,11 +111,14 @@ impl Tally {
     /// The broker of a queue has taken a step.
     pub(super) fn step(&mut self, world: &World<Msg>, node: NodeId, backlog: &Backlog) {
         let Some(queue) = self.queues.iter().position(|(_, broker)| *broker == node) else { return };
+        if world.now() < world.stats().measured_from() {
+            return;
+        }
         self.most_messages = self.most_messages.max(backlog.messages() as u64);
         self.longest_wait = self.longest_wait.max(backlog.age_of_next(world.steady_clock(node)));
-        let (_, series) = &mut self.outcomes(world).queues[queue];
+        let queues = &mut self.outcomes(world).queues;
         for (stored, fate) in &backlog.fates {
-            let bin = series.at(Time::from_nanos(stored.as_nanos()));
+            let Some(bin) = slice(queues, queue, Time::from_nanos(stored.as_nanos()), world) else { continue };
             match fate {
                 Fate::Stored => bin.unknown += 1,
                 Fate::Consumed => end(bin, Some(world.steady_clock(node).since(*stored))),
@@ -165,6 +169,12 @@ impl Tally {
         let counts = [("most", self.most_messages), ("at_end", at_end), ("age_ns", age.as_nanos()), ("lost", lost)];
         Remark::new(QUEUES, text).with_counts(counts)
     }
+}
+
+/// The slice of an endpoint or a queue for what began at this moment, unless that was in the warm-up.
+fn slice<'s>(parts: &'s mut [(String, Series)], part: usize, began: Time, world: &World<Msg>) -> Option<&'s mut Bin> {
+    let since = began.as_nanos().checked_sub(world.stats().measured_from().as_nanos())?;
+    Some(parts.get_mut(part)?.1.at(Time::from_nanos(since)))
 }
 
 /// The messages of a broker, unless it is down.
