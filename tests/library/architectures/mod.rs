@@ -21,10 +21,11 @@ use faultlab_scenario::{RunOptions, RunReport};
 /// with a rollout while a service is slow, two whose numbers suggest a wrong bottleneck, retries of an optional call, a cure
 /// under which the system breaks down only after minutes, and a pile that a release hides. Then two with two limits at once, a cure
 /// under which the system breaks down for a while, and two in which a sidecar's retries hide the cause. In two, a partition cuts off a
-/// service and the one behind it. In the next, it meets only answers. In the last, two services fill up because they wait for a third.
-const ONCE_WRONG: [u64; 20] = [
+/// service and the one behind it. In the next, it meets only answers. Then two services fill up because they wait for a third.
+/// The last needs a warm-up.
+const ONCE_WRONG: [u64; 21] = [
     10_361, 10_803, 1_500, 10_849, 3_969, 4_184, 398, 494, 5_464, 28_092, 31_646, 40_868, 41_877, 41_526, 41_368,
-    41_711, 71_319, 71_809, 91_293, 200_138,
+    41_711, 71_319, 71_809, 91_293, 200_138, 0,
 ];
 
 /// A law holds, or says what was found.
@@ -235,7 +236,7 @@ fn impact_counts_what_a_run_shows_and_its_cures_keep_their_word(architecture: &A
 
 #[expect(clippy::disallowed_methods, reason = "the variable only chooses which cases are tried")]
 fn numbers() -> Vec<u64> {
-    let Ok(range) = std::env::var("ARCHITECTURES") else { return (0..12).chain(ONCE_WRONG).collect() };
+    let Ok(range) = std::env::var("ARCHITECTURES") else { return (1..12).chain(ONCE_WRONG).collect() };
     let (first, end) = range.split_once("..").expect("ARCHITECTURES is a range such as 1000..3000");
     (first.parse().unwrap()..end.parse().unwrap()).collect()
 }

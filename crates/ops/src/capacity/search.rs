@@ -58,7 +58,7 @@ pub(super) enum Stop {
 pub(super) type Probe<'p> = &'p mut dyn FnMut(u64) -> Result<bool, Stop>;
 
 /// A search ends when it has the edge to one part in so many.
-const PRECISION: u64 = 100;
+pub(super) const PRECISION: u64 = 100;
 
 /// How many steps a search takes. With the value doubled in each, that is a millionfold in one direction, or a thousandfold in both.
 const STEPS: usize = 20;

@@ -2,6 +2,7 @@
 
 use super::Capacity;
 use super::answer::{Answer, Trial};
+use super::search::PRECISION;
 use super::situation::Situation;
 use crate::Result;
 use crate::what_if::{Course, WARM_UPS};
@@ -27,10 +28,16 @@ pub(super) fn search(
             break;
         };
         situation.warm_up(length)?;
-        found = search(situation.clone(), situation.without_faults().run_with_graph(&[])?)?;
-        needed = longer_warm_up(&found)?;
+        let warmer = search(situation.clone(), situation.without_faults().run_with_graph(&[])?)?;
+        // Beyond its limit a system may swing, and so look unsteady at any time.
+        if have_one_limit(&found.healthy, &warmer.healthy) {
+            needed = None;
+            break;
+        }
+        needed = longer_warm_up(&warmer)?;
+        found = warmer;
     }
-    let subject = &situation.subject;
+    let subject = &found.situation.subject;
     if let Some(length) = needed {
         found.faulty.iter_mut().chain([&mut found.healthy]).for_each(Answer::withdraw);
         found.recovery = None;
@@ -48,6 +55,11 @@ pub(super) fn search(
         found.notes.push(format!("A fault begins at {at}, before the system is steady. One at {length} would decide."));
     }
     Ok(found)
+}
+
+/// As far as two searches can tell.
+fn have_one_limit(one: &Answer, other: &Answer) -> bool {
+    one.median().zip(other.median()).is_some_and(|((one, _), (other, _))| one.abs_diff(other) <= 2 * one / PRECISION)
 }
 
 /// Whether the question is about the start itself: how the system follows a load that changes from the first moment, or with how many

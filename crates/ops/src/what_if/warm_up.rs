@@ -45,10 +45,11 @@ impl Course {
         Self { width, slices: counts(series, slow).split_off(first) }
     }
 
-    /// How many are bad in its first half, if hardly any are in the second.
+    /// How many are bad in its first half, if hardly any are in the third quarter. Those of the last may still be open.
     pub(crate) fn bad_before_good_end(&self) -> Option<u64> {
         let (first, second) = self.slices.split_at(self.slices.len() / 2);
-        (second.iter().sum::<Count>().share() <= Test::NOTABLE.margin()).then(|| first.iter().sum::<Count>().bad)
+        let later: Count = second[..second.len() / 2].iter().sum();
+        (later.share() <= Test::NOTABLE.margin()).then(|| first.iter().sum::<Count>().bad)
     }
 }
 
