@@ -92,6 +92,9 @@ pub(crate) fn draw(pattern: &dyn AnyPattern, number: u64) -> String {
     if rng.below(10) == 0 {
         file.draw_operations(duration, rng);
     }
+    if rng.below(4) == 0 {
+        file.table.insert("measure_from".into(), (duration / 2).to_string().into());
+    }
     // How soon someone on call must find a cause is a demand of the user, like the bounds of `[expect]`.
     file.try_to_ignore("the-cause-is-found-in-time");
     // Nothing needs to recover from a fault that never ends.
