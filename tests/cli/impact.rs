@@ -217,6 +217,16 @@ fn system(settings: &str) -> Place {
 }
 
 #[test]
+fn a_budget_too_small_for_the_healthy_run_leaves_the_answer_unknown() {
+    let place = Place::with(&[("s.toml", SHOP)]);
+    for command in ["impact", "capacity"] {
+        let changes = ["--set", "limits.events=50", "--set", "expect.success_rate=>= 99%"];
+        let ran = place.run(&[&[command, "s.toml", "--no-files"], &changes[..]].concat()).exits(code::UNKNOWN);
+        assert!(ran.err.starts_with("unknown: ") && ran.err.contains("limits.events="), "{}", ran.err);
+    }
+}
+
+#[test]
 #[ignore = "long"]
 fn a_long_crash_that_reaches_the_limit_of_events_is_no_pass() {
     let place = system(

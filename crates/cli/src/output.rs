@@ -86,10 +86,7 @@ pub(super) trait Report: Sized {
     fn text(&self) -> String;
 
     /// Tells the user.
-    fn report(self) -> Exit {
-        note(&self.text());
-        Exit::BadInput
-    }
+    fn report(self) -> Exit;
 }
 
 impl Report for Failure {
@@ -103,10 +100,17 @@ impl Report for Failure {
     }
 
     fn text(&self) -> String {
-        match self {
-            Self::Scenario(error) => mistakes::render(error),
-            _ => format!("{}: {}\n  {}: {}", styled(BAD, "error"), self.message(), styled(BOLD, "help"), self.help()),
-        }
+        let kind = match self {
+            Self::Scenario(error) => return mistakes::render(error),
+            Self::Undecided { .. } => styled(DOUBTFUL, "unknown"),
+            _ => styled(BAD, "error"),
+        };
+        format!("{kind}: {}\n  {}: {}", self.message(), styled(BOLD, "help"), self.help())
+    }
+
+    fn report(self) -> Exit {
+        note(&self.text());
+        if matches!(self, Self::Undecided { .. }) { Exit::Unknown } else { Exit::BadInput }
     }
 }
 

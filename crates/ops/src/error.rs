@@ -55,6 +55,14 @@ pub enum Error {
         /// What to do.
         help: String,
     },
+    /// The input is sound, but the budget has run out before there was any result. The command calls that *unknown*.
+    #[non_exhaustive]
+    Undecided {
+        /// What was tried.
+        message: String,
+        /// What would decide.
+        help: String,
+    },
     /// The caller has stopped the operation.
     Cancelled,
 }
@@ -63,6 +71,10 @@ impl Error {
     /// An error with this cause and cure.
     pub fn input(message: impl Into<String>, help: impl Into<String>) -> Self {
         Self::Input { message: message.into(), help: help.into() }
+    }
+
+    pub(crate) fn undecided(message: impl Into<String>, help: impl Into<String>) -> Self {
+        Self::Undecided { message: message.into(), help: help.into() }
     }
 
     /// The same error with one more way out.
@@ -88,7 +100,9 @@ impl Error {
             Self::Shrink(error) => error.to_string(),
             Self::History(name, BadHistory { line: 0, message, .. }) => format!("{name}: {message}"),
             Self::History(name, BadHistory { line, message, .. }) => format!("{name}:{line}: {message}"),
-            Self::NoModel { message, .. } | Self::Input { message, .. } => message.clone(),
+            Self::NoModel { message, .. } | Self::Input { message, .. } | Self::Undecided { message, .. } => {
+                message.clone()
+            }
             Self::Cancelled => "the operation was cancelled".into(),
         }
     }
@@ -106,7 +120,10 @@ impl Error {
             Self::StartsPrograms(_) => "read its commands, and run it with `faultlab run` if you trust them",
             Self::Shrink(ShrinkError::NothingBreaks) => "a sweep can find seeds that fail",
             Self::Shrink(ShrinkError::OtherBreaks { .. }) => "ask for one of those properties, or for none",
-            Self::History(_, BadHistory { help, .. }) | Self::NoModel { help, .. } | Self::Input { help, .. } => help,
+            Self::History(_, BadHistory { help, .. })
+            | Self::NoModel { help, .. }
+            | Self::Input { help, .. }
+            | Self::Undecided { help, .. } => help,
             Self::Cancelled => "start it again to get a result",
         }
     }

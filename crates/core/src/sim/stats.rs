@@ -300,38 +300,23 @@ impl Stats {
 
     pub(super) fn count_return(&mut self, outcome: Outcome, latency: Span, now: Time) {
         self.availability.end(latency, now, outcome == Outcome::Ok);
+        *match outcome {
+            Outcome::Ok => &mut self.ok,
+            Outcome::Failed => &mut self.failed,
+            Outcome::Unknown => &mut self.unknown,
+        } += 1;
         if now < self.measured_from {
-            return self.count_early(outcome);
+            self.early = EarlyCounts { ok: self.ok, failed: self.failed, unknown: self.unknown };
+            return;
         }
         let bin = self.series.at(now);
-        match outcome {
-            Outcome::Ok => {
-                self.ok += 1;
-                self.latency.record(latency);
-                bin.latency.record(latency);
-            }
-            Outcome::Failed => {
-                self.failed += 1;
-                self.in_vain.record(latency);
-                bin.failed += 1;
-            }
-            Outcome::Unknown => {
-                self.unknown += 1;
-                self.in_vain.record(latency);
-                bin.unknown += 1;
-            }
+        if outcome == Outcome::Ok {
+            self.latency.record(latency);
+            bin.latency.record(latency);
+        } else {
+            self.in_vain.record(latency);
+            *if outcome == Outcome::Failed { &mut bin.failed } else { &mut bin.unknown } += 1;
         }
-    }
-
-    #[cold]
-    fn count_early(&mut self, outcome: Outcome) {
-        let (all, early) = match outcome {
-            Outcome::Ok => (&mut self.ok, &mut self.early.ok),
-            Outcome::Failed => (&mut self.failed, &mut self.early.failed),
-            Outcome::Unknown => (&mut self.unknown, &mut self.early.unknown),
-        };
-        *all += 1;
-        *early += 1;
     }
 }
 

@@ -72,6 +72,8 @@ pub struct Capacity {
     /// What was assumed.
     pub notes: Vec<String>,
     situation: Situation,
+    /// The scenario of the healthy search.
+    without_faults: Subject,
 }
 
 impl Capacity {
@@ -133,7 +135,8 @@ impl Capacity {
 /// Searches the rate of requests, or another setting, for the value at which the scenario stops meeting its `[expect]`.
 ///
 /// # Errors
-/// If the scenario has no objective, the setting is no number, an option is out of range, or the caller stops the operation.
+/// If the scenario has no objective, the setting is no number, an option is out of range, even the file's own run reaches its limit of
+/// events, or the caller stops the operation.
 pub fn capacity(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Capacity> {
     control.perform_on(loaded, |loaded, control| {
         if !(1..=1_000).contains(&options.seeds) {
@@ -205,7 +208,8 @@ fn search(
         situation.note_short_overload(overload.lasts);
     }
     let (rate, lost, notes) = (options.rate, options.lose.clone(), std::mem::take(&mut situation.notes));
-    Ok(Capacity { setting, written, healthy: first, faulty, recovery, rate, lost, notes, situation })
+    let without_faults = healthy.clone();
+    Ok(Capacity { setting, written, healthy: first, faulty, recovery, rate, lost, notes, situation, without_faults })
 }
 
 /// Completes the limit without faults, and finds that with them if there are any. Of several places, the situation loses the one that costs most.
@@ -311,7 +315,7 @@ fn check_objective(file: &str, written: &RunReport) -> Result<()> {
     }
     if written.end == End::EventLimit {
         let help = "shorten its duration, ask for a steady --rate in place of a long curve, or raise the limit: --set limits.events=100000000";
-        return Err(Error::input(format!("{file}: the run reaches its limit of events"), help));
+        return Err(Error::undecided(format!("{file}: the run reaches its limit of events"), help));
     }
     Ok(())
 }

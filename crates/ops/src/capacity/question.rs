@@ -243,6 +243,9 @@ pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: 
     if let Some(kept) = setting.unused_maximum(subject, value) {
         return Err(Some(format!("the autoscaler keeps only {} at that load", count(kept, "instance"))));
     }
+    if setting.moves_into_warm_up(subject, value) {
+        return Err(Some(format!("it would begin within the warm-up of {}", subject.measure_from)));
+    }
     let changes = setting.settled(subject, value).ok_or_else(|| "a share is at most 100%".to_owned())?;
     let scenario = subject.read(&changes).map_err(|error| match error {
         Error::Changed { problem, .. } => Some(problem.message),

@@ -211,7 +211,7 @@ impl Setting {
 
     /// The autoscalers once they have settled with this value.
     fn scaled(&self, subject: &Subject, value: u64) -> Vec<Scaled> {
-        let changed = self.changes(subject, value).and_then(|changes| subject.with(&changes).ok());
+        let changed = self.changed(subject, value);
         // The file's own faults come as a surprise.
         let changed =
             changed.map(|changed| if self.sampling.is_after_loss { changed } else { changed.without_faults() });
@@ -234,6 +234,18 @@ impl Setting {
     pub(super) fn unused_maximum(&self, subject: &Subject, value: u64) -> Option<u64> {
         let kept = (value > self.start.max(LARGE)).then(|| self.kept(&["scale", "max"], subject, value))??;
         (kept * 8 < value).then_some(kept)
+    }
+
+    /// Whether this value moves a fault or an event such as a release into the warm-up, where it would not count.
+    pub(super) fn moves_into_warm_up(&self, subject: &Subject, value: u64) -> bool {
+        let within = |it: &Subject| it.fault_times().chain(it.events()).filter(|at| *at < it.measure_from).count();
+        let may_move = self.unit == Unit::Nanoseconds && !subject.measure_from.is_zero();
+        may_move && self.changed(subject, value).is_some_and(|changed| within(&changed) > within(subject))
+    }
+
+    /// The scenario with this value, unless it is refused.
+    fn changed(&self, subject: &Subject, value: u64) -> Option<Subject> {
+        subject.with(&self.changes(subject, value)?).ok()
     }
 
     /// The changes that give it this value; `None` if its unit has no such value.

@@ -5,7 +5,7 @@ use super::loss::{Loss, Part};
 use super::targets::{Affected, Fault, Scope, Target};
 use super::{headroom, timeouts};
 use crate::changes::{Intervention, Key, get, merged};
-use crate::what_if::Subject;
+use crate::what_if::{Subject, whole_seconds};
 use faultlab_architecture::brief::Brief;
 use faultlab_architecture::calls::{Backoff, Budget, Call, CallSettings, Ejection, Failures, Pool};
 use faultlab_architecture::operations::Scale;
@@ -259,7 +259,7 @@ fn pre_stop(experiment: &Experiment, service: &str) -> Cure {
     // The sleep counts towards the grace period, and requests keep the time that they had to finish, or get what they need.
     let present = settings.and_then(|it| it.shutdown).unwrap_or_default().0.grace;
     let slowest = experiment.healthy.graph().and_then(|graph| graph.service(service)?.total.p99).unwrap_or_default();
-    let needed = Span::from_secs(slowest.times(2).as_nanos().div_ceil(1_000_000_000));
+    let needed = whole_seconds(slowest.times(2));
     let grace = sleep + present.max(needed);
     let change = experiment.subject.set(service, "shutdown", &Shutdown { pre_stop: sleep, grace });
     Cure {

@@ -72,8 +72,8 @@ impl Experiment {
         let mut attempts = 0..WARM_UPS;
         while let Some(length) = experiment.longer_warm_up()? {
             if attempts.next().is_none() {
-                let message = format!("{}: the system is not steady until {length} or later", file.name);
-                return Err(Error::input(message, "say with `measure_from` for how long it warms up"));
+                let message = format!("{}: after {WARM_UPS} warm-ups the system is still not steady", file.name);
+                return Err(Error::undecided(message, format!("try a `measure_from` of {length} or more")));
             }
             experiment = Self::as_written(&file.with(&file.warming_up(length))?, options)?;
             experiment.notes.extend(experiment.subject.note_on_warm_up());
@@ -106,7 +106,7 @@ impl Experiment {
         }
         if healthy.end == End::EventLimit {
             let message = format!("{}: even a run without faults reaches its limit of events", subject.name);
-            return Err(Error::input(
+            return Err(Error::undecided(
                 message,
                 "lower the rate or --for, or raise the limit: --set limits.events=100000000",
             ));

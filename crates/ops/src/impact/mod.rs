@@ -77,6 +77,7 @@ impl Default for Options {
 ///
 /// # Errors
 /// If the scenario has another pattern or fails without any fault, an option is out of range, or the caller stops the operation.
+/// [`Error::Undecided`] if the budget does not give a steady run without faults.
 pub fn impact(loaded: &Loaded, options: &Options, control: &mut Control) -> Result<Ranking> {
     rank_measured(loaded, options, &[], control)
 }

@@ -148,6 +148,11 @@ impl Subject {
     }
 }
 
+/// Rounds a length of time up.
+pub(super) fn whole_seconds(time: Span) -> Span {
+    Span::from_secs(time.as_nanos().div_ceil(1_000_000_000))
+}
+
 fn read<T: DeserializeOwned + Default>(value: Option<&Value>) -> T {
     value.map(|value| T::deserialize(value.clone()).expect("a scenario reads what it writes")).unwrap_or_default()
 }

@@ -80,7 +80,8 @@ impl Subject {
         self.call_settings(service).filter_map(|(key, settings)| Some((key, settings.pool?.0)))
     }
 
-    /// The rate limits that the file has, each with its key. A call goes by its index, because several may have one target.
+    /// The rate limits that the file has, each with its key. A call goes by its index, because several may have one target. Only the
+    /// text tells that index, since a single call may be written with or without a list around it.
     pub(crate) fn rate_limits(&self) -> Vec<(Key, Limit)> {
         let written = ["limit", "limit_per_caller"].into_iter().flat_map(|name| all_named(&self.written, name));
         written.filter_map(|(key, value)| Some((key, value.clone().try_into::<Brief<Limit>>().ok()?.0))).collect()
@@ -131,6 +132,19 @@ impl Subject {
     /// The changes that put off those too.
     pub(crate) fn without_batch_jobs(&self) -> Vec<Intervention> {
         self.batch_jobs().map(|(name, _)| Key::service(name, &["load", "from"]).set(NEVER)).collect()
+    }
+
+    /// What a pattern without services plans for a moment, such as a resharding. All of them call that moment `at`.
+    pub(crate) fn plans(&self) -> impl Iterator<Item = (Key, Span)> {
+        let is_plan = |key: &Key| self.config.services.is_empty() && ["config", "workload"].contains(&&*key.0[0]);
+        let plans = all_named(&self.written, "at").into_iter().filter(move |(key, _)| is_plan(key));
+        plans.filter_map(|(key, at)| Some((key, at.as_str()?.parse().ok()?)))
+    }
+
+    /// The changes that put off all releases, batch jobs and plans.
+    pub(crate) fn without_events(&self) -> Vec<Intervention> {
+        let plans = self.plans().map(|(key, _)| key.set(NEVER)).collect();
+        [self.without_releases(), self.without_batch_jobs(), plans].concat()
     }
 
     /// The changes that make clients ask at a steady rate.

@@ -1,12 +1,12 @@
 //! Lets a system run until it is steady, before anything is measured.
 
-use super::{Subject, counts, outcomes, percentile_99, read};
+use super::{Subject, counts, outcomes, percentile_99, read, whole_seconds};
 use crate::Result;
 use crate::changes::{Intervention, Key, get};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
 use faultlab_core::engine::{Span, Time};
-use faultlab_experiment::{Count, Test, unsteady_slices};
+use faultlab_experiment::{Count, unsteady_slices};
 use faultlab_scenario::RunReport;
 
 /// The budget: how often a warm-up is made longer.
@@ -44,13 +44,6 @@ impl Course {
         let slow = percentile_99(&bins[first.midpoint(bins.len())..]).times(2);
         Self { width, slices: counts(series, slow).split_off(first) }
     }
-
-    /// How many are bad in its first half, if hardly any are in the third quarter. Those of the last may still be open.
-    pub(crate) fn bad_before_good_end(&self) -> Option<u64> {
-        let (first, second) = self.slices.split_at(self.slices.len() / 2);
-        let later: Count = second[..second.len() / 2].iter().sum();
-        (later.share() <= Test::NOTABLE.margin()).then(|| first.iter().sum::<Count>().bad)
-    }
 }
 
 impl Subject {
@@ -69,10 +62,15 @@ impl Subject {
         self.written.contains_key("measure_from") || self.services().any(|(_, it)| it.aged_cache == Some(false))
     }
 
-    /// When the first release or batch job begins.
-    pub(crate) fn first_event(&self) -> Option<Span> {
+    /// When each release, batch job and [plan](Self::plans) begins.
+    pub(crate) fn events(&self) -> impl Iterator<Item = Span> {
         let releases = self.services().filter_map(|(_, it)| Some(it.release?.0.at));
-        releases.chain(self.batch_jobs().map(|(_, load)| load.from)).min()
+        releases.chain(self.batch_jobs().map(|(_, load)| load.from)).chain(self.plans().map(|(_, at)| at))
+    }
+
+    /// The same for its faults and its nemesis.
+    pub(crate) fn fault_times(&self) -> impl Iterator<Item = Span> {
+        self.faults.iter().map(|fault| fault.at).chain(self.nemesis_from())
     }
 
     /// From when on its nemesis draws faults, if it has one.
@@ -90,7 +88,7 @@ impl Subject {
         let unsteady = unsteady_slices(&run.slices, seed, |seed| rerun(seed).map(|run| Some(run?.slices)))?;
         // It at least doubles, so that few attempts reach any length.
         let length = self.measure_from + run.width.times(unsteady as u64).max(self.measure_from);
-        Ok((unsteady > 0).then(|| Span::from_secs(length.as_nanos().div_ceil(1_000_000_000))))
+        Ok((unsteady > 0).then(|| whole_seconds(length)))
     }
 
     pub(crate) fn note_on_warm_up(&self) -> Option<String> {

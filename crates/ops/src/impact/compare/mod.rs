@@ -10,7 +10,7 @@ use super::decline::{Decline, decline};
 use super::experiment::Experiment;
 use super::notes::time_to_fail_probes;
 use super::{Fault, Options, Ranking, Row, Target, experiment_of, rank, sample};
-use crate::what_if::Subject;
+use crate::what_if::{Subject, whole_seconds};
 use crate::{Control, Loaded, Result};
 use faultlab_architecture::calls::Pool;
 use faultlab_check::Verdict;
@@ -203,7 +203,7 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
     let probes = after.subject.services().filter_map(|(name, new)| {
         let old = before.subject.service(&old_name(name, renamed))?;
         let time = [new, old].into_iter().filter_map(time_to_fail_probes).max()?;
-        (new.probe != old.probe).then(|| Span::from_secs((time + time / 5).as_nanos().div_ceil(1_000_000_000)))
+        (new.probe != old.probe).then(|| whole_seconds(time + time / 5))
     });
     let needed = changed.map(|time| time.times(2)).chain(probes);
     let lasts = options.lasts.unwrap_or(needed.fold(after.lasts.max(before.lasts), Span::max));

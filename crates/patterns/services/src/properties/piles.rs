@@ -36,11 +36,11 @@ impl Level {
     fn scatter_since(self, earlier: Self, test: Test) -> u64 {
         test.scatter(self.came - earlier.came)
     }
+}
 
-    /// Whether clearly more than none wait, and more than chance has brought since an earlier level.
-    fn is_long(self, earlier: Self, test: Test) -> bool {
-        compare(test, self.waiting, 0) == Change::Worse && self.waiting >= self.scatter_since(earlier, Test::HINT)
-    }
+/// Whether clearly more than none wait, and more than chance leaves of the requests that came.
+fn is_long(test: Test, waiting: u64, came: u64) -> bool {
+    compare(test, waiting, 0) == Change::Worse && waiting >= Test::HINT.scatter(came)
 }
 
 fn compare(test: Test, waiting: u64, earlier: u64) -> Change {
@@ -137,7 +137,7 @@ impl Piles {
         let [_, last_quarter, _] = self.marks?;
         world.ids().filter(|node| redelivery(world, *node).is_none()).find_map(|node| {
             let [before, lately, now] = [three_quarters, nine_tenths, &self.now].map(|levels| levels[node.index()]);
-            let is_long = |level: Level| Level { came: now.came, ..level }.is_long(before, SURE);
+            let is_long = |level: Level| is_long(SURE, level.waiting, now.came - before.came);
             let is_dropped = |level: Level| is_long(level) && level.incarnation != world.incarnation(node);
             let has_stayed = now.was_empty < last_quarter;
             if is_queue(world, node) && (is_dropped(before) || is_dropped(lately)) {
@@ -195,7 +195,7 @@ impl Piles {
                 Began::Early => (has_grown || is_left) && !drains,
                 _ => is_steep && !is_old(was_empty),
             };
-            world.is_up(*node) && now.is_long(before, Test::ANY) && grows
+            world.is_up(*node) && is_long(Test::ANY, waiting, came - before.came) && grows
         };
         let node =
             world.ids().filter(is_pile).max_by_key(|node| (Reverse(began(node)), self.now[node.index()].waiting))?;
