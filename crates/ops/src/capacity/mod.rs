@@ -20,7 +20,7 @@ pub use relief::Relief;
 pub use search::{Edge, Side};
 pub use setting::{Setting, Unit};
 
-use crate::changes::as_arguments;
+use crate::changes::{as_arguments, get};
 use crate::what_if::{SERVICES, Subject};
 use crate::{Control, Error, Loaded, Result};
 use faultlab_check::Verdict;
@@ -170,8 +170,7 @@ fn search(
         None => rate,
     };
     situation.note_autoscalers(&setting);
-    // A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
-    situation.subject.read(&setting.changes(&situation.subject, setting.start).unwrap_or_default())?;
+    check_setting(&situation.subject, &setting, written.pattern)?;
 
     let seeds = (0..u64::from(options.seeds)).map(|number| written.seed.wrapping_add(number)).collect();
     let mut searcher = Searcher { seeds, runs: 0, control };
@@ -318,6 +317,17 @@ fn check_objective(file: &str, written: &RunReport) -> Result<()> {
         return Err(Error::undecided(format!("{file}: the run reaches its limit of events"), help));
     }
     Ok(())
+}
+
+/// A search takes a file that is refused for the end of the setting's range. So a setting that is always refused is reported here.
+fn check_setting(subject: &Subject, setting: &Setting, pattern: &str) -> Result<()> {
+    match subject.read(&setting.changes(subject, setting.start).unwrap_or_default()) {
+        Err(Error::Changed { .. }) if setting.is_rate() && get(&subject.complete, &["workload", "pace"]).is_none() => {
+            let message = format!("{}: the pattern `{pattern}` has no rate of requests", subject.name);
+            Err(Error::input(message, "name the setting to search with --vary"))
+        }
+        read => read.map(drop),
+    }
 }
 
 /// The rate to which the load must fall. Above the capacity the question has no meaning, so the search ends there.
