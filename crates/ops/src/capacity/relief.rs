@@ -41,7 +41,8 @@ pub struct Relief {
     pub changes: Vec<String>,
     /// The services that they relieve.
     pub(crate) services: Vec<String>,
-    /// If those are several: a service for which they all wait, and without whose time the run needs none of the changes.
+    /// If those are several: a service for which they all wait, and without whose time the run needs none of the changes. It may be
+    /// one of them.
     pub(crate) awaited: Option<String>,
 }
 
@@ -115,12 +116,12 @@ fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Rel
     Relief { value, changes, services, awaited }
 }
 
-/// The services for which all of several others wait.
+/// The services for which all of several callers wait, apart from that service itself.
 fn awaited_by_all<'t>(trial: &'t Trial, callers: &[String]) -> Vec<&'t str> {
     let Some(graph) = trial.report.graph().filter(|_| callers.len() > 1) else { return Vec::new() };
     let waits = |caller: &String, name: &str| graph.awaited_by(caller).iter().any(|other| other.name == name);
     let names = graph.services().iter().map(|service| service.name.as_str());
-    names.filter(|name| callers.iter().all(|caller| caller != name && waits(caller, name))).collect()
+    names.filter(|name| callers.iter().all(|caller| caller == name || waits(caller, name))).collect()
 }
 
 /// The changes with which the work of a service takes no time.

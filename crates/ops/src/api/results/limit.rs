@@ -157,13 +157,12 @@ fn reason(findings: &Capacity, best: &Trial) -> Option<Text> {
 }
 
 fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<Text> {
-    if let Some(Relief { services, awaited: Some(awaited), .. }) = &trial.relief {
-        return Some(text!(
-            "Several services fill up because they wait for {awaited}: {}. If it took no time, they would have enough room.",
-            services.join(", ")
-        ));
-    }
     let service = trial.saturated()?;
+    if let Some(Relief { services, awaited: Some(awaited), .. }) = &trial.relief
+        && *awaited != service.name
+    {
+        return Some(waiting_for(awaited, services));
+    }
     let busy = service.peak_busy().as_ppm() / 10_000;
     let graph = trial.report.graph()?;
     let is_down = |cause: &&Cause| {
@@ -221,6 +220,19 @@ fn bottleneck(findings: &Capacity, trial: &Trial) -> Option<Text> {
         text!("The run begins with `instances`, so the time until more have started counts against the objective.")
     });
     Some(Text::join([text!("{} saturates first.", service.name), autoscaler].into_iter().chain(lost).chain(start), " "))
+}
+
+/// Why these services need relief. The one for which they wait may be among them.
+fn waiting_for(awaited: &str, services: &[String]) -> Text {
+    match &Vec::from_iter(services.iter().map(String::as_str).filter(|name| *name != awaited))[..] {
+        [caller] => {
+            text!("{caller} fills up because it waits for {awaited}. If that took no time, it would have enough room.")
+        }
+        callers => text!(
+            "Several services fill up because they wait for {awaited}: {}. If it took no time, they would have enough room.",
+            callers.join(", ")
+        ),
+    }
 }
 
 /// More instances do not help a service whose load goes to few of them.

@@ -8,10 +8,7 @@ use faultlab_core::sim::fault::Action;
 use faultlab_core::sim::{World, names};
 use faultlab_report::graph::{Call, FaultTarget, Health, Numbers, PartedCall, Service, USERS};
 use faultlab_report::timeline::Interval;
-use std::collections::BTreeSet;
-
-/// Behind a service that is cut off, a partition meets only the few requests that were under way. Less than one of so many do not count.
-const FEW: u64 = 20;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A run that is over, with its numbers.
 pub(super) struct Run<'a> {
@@ -39,7 +36,7 @@ impl Run<'_> {
         let health = trouble(&self.world.faults()[fault].action);
         let calls: Vec<PartedCall> = self.calls.iter().filter_map(|call| self.parted(call, sides)).collect();
         if health == Some(Health::CutOff) {
-            let services = self.cut_off(&calls, during).into_iter().collect();
+            let services = self.cut_off(&calls, sides, during).into_iter().collect();
             return FaultTarget { fault, services, instances: Vec::new(), calls, health };
         }
         let services_of = |side: &Vec<NodeId>| side.iter().filter_map(|node| self.service_of[node.index()]).collect();
@@ -74,16 +71,38 @@ impl Run<'_> {
         (!callers.is_empty()).then_some(PartedCall { from: call.from, to: call.to, callers, instances })
     }
 
-    /// The services whose requests have met the partition of these calls.
-    fn cut_off(&self, calls: &[PartedCall], during: Interval) -> BTreeSet<usize> {
-        let met = |service: &usize| {
-            let slices = &self.services[*service].slices;
-            Numbers::over(&slices[during.slices(self.slice, slices.len())]).cut
+    /// The services whose requests have met the partition of these calls. Behind one that users cannot reach, it meets only batch jobs and
+    /// the requests that were under way, so a service there counts only if no other does.
+    fn cut_off(&self, calls: &[PartedCall], sides: &[Vec<NodeId>], during: Interval) -> BTreeSet<usize> {
+        let is_met = |call: &&PartedCall| {
+            let slices = &self.services[call.to].slices;
+            Numbers::over(&slices[during.slices(self.slice, slices.len())]).cut > 0
         };
-        let mut called: BTreeSet<usize> = calls.iter().map(|call| call.to).collect();
-        let most = called.iter().map(met).max().unwrap_or(0);
-        called.retain(|service| met(service) * FEW >= most.max(1));
-        called
+        let reached = self.reached_by_users(sides);
+        let is_reached = |call: &&PartedCall| call.callers.iter().any(|node| reached.contains(node));
+        let (first, behind): (Vec<_>, Vec<_>) = calls.iter().filter(is_met).partition(is_reached);
+        if first.is_empty() { behind } else { first }.iter().map(|call| call.to).collect()
+    }
+
+    /// The nodes to which requests of users get without crossing a partition.
+    fn reached_by_users(&self, sides: &[Vec<NodeId>]) -> BTreeSet<NodeId> {
+        let mut groups: BTreeMap<(usize, Option<usize>), Vec<NodeId>> = BTreeMap::new();
+        for node in self.world.ids() {
+            let Some(service) = self.service_of[node.index()] else { continue };
+            groups.entry((service, sides.iter().position(|side| side.contains(&node)))).or_default().push(node);
+        }
+        let mut groups = Vec::from_iter(groups);
+        let mut reached = BTreeSet::new();
+        let mut open = vec![(USERS, None)];
+        while let Some((service, from)) = open.pop() {
+            // A node on no side reaches all, and all reach it.
+            let is_near = |side: Option<usize>| from.zip(side).is_none_or(|(from, side)| from == side);
+            for ((_, side), nodes) in groups.extract_if(.., |((other, side), _)| *other == service && is_near(*side)) {
+                reached.extend(nodes);
+                open.extend(self.calls.iter().filter(|call| call.from == service).map(|call| (call.to, side)));
+            }
+        }
+        reached
     }
 }
 
