@@ -173,8 +173,6 @@ fn capacity(arguments: &mut Arguments) -> Result<Value> {
 
 fn one_run(arguments: &mut Arguments) -> Result<Value> {
     let loaded = arguments.scenario()?;
-    let mut options = ops::run::Options::default();
-    options.controls = true;
-    let report = ops::run(&loaded, &options, &mut Control::default())?;
+    let report = ops::run(&loaded, &ops::run::Options::default(), &mut Control::default())?;
     Ok(serde_json::to_value(results::run::Data::of(&report, loaded.pattern().self_checks()))?)
 }

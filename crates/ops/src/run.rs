@@ -4,14 +4,21 @@ use crate::{Control, Loaded, Result};
 use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
 
 /// What a run keeps.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Options {
     /// Whether the report has the trace, which failure cards, charts and the run explorer need.
     pub trace: bool,
     /// Whether runs without some of the faults check the causes in the call graph. That takes up to two runs for each fault.
-    /// Replays then also find the settings that are to blame for a violation.
+    /// Replays then also find the settings that are to blame for a violation. It is on by default, because without it the causes are
+    /// only guessed from the numbers.
     pub controls: bool,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self { trace: false, controls: true }
+    }
 }
 
 /// Runs the [plan](Loaded::plan) of a scenario, and measures its call graph if its pattern has one.

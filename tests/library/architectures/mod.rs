@@ -22,10 +22,11 @@ use faultlab_scenario::{RunOptions, RunReport};
 /// under which the system breaks down only after minutes, and a pile that a release hides. Then two with two limits at once, a cure
 /// under which the system breaks down for a while, and two in which a sidecar's retries hide the cause. In two, a partition cuts off a
 /// service and the one behind it. In the next, it meets only answers. Then two services fill up because they wait for a third.
-/// The last needs a warm-up.
-const ONCE_WRONG: [u64; 21] = [
+/// The next needs a warm-up. Then a pool runs out because its calls wait for a service that needs relief too. In the last,
+/// the batch job of a service that is cut off meets the partition more often than users do.
+const ONCE_WRONG: [u64; 23] = [
     10_361, 10_803, 1_500, 10_849, 3_969, 4_184, 398, 494, 5_464, 28_092, 31_646, 40_868, 41_877, 41_526, 41_368,
-    41_711, 71_319, 71_809, 91_293, 200_138, 0,
+    41_711, 71_319, 71_809, 91_293, 200_138, 0, 301_068, 301_082,
 ];
 
 /// A law holds, or says what was found.
@@ -102,9 +103,7 @@ fn of_two_faults_the_harmful_one_comes_first(architecture: &Architecture) -> Out
     alone.sort_unstable();
     let [(least, harmless), (most, harmful)] = alone;
 
-    let mut options = ops::run::Options::default();
-    options.controls = true;
-    let both = ops::run(&load(&(architecture.text() + &second))?, &options, &mut control());
+    let both = ops::run(&load(&(architecture.text() + &second))?, &ops::run::Options::default(), &mut control());
     let both = both.map_err(|error| error.to_string())?;
     let graph = both.graph().ok_or("there is no call graph")?;
     let together = both.stats.unsuccessful();
@@ -266,6 +265,15 @@ fn holds_for(numbers: &[u64], law: fn(&Architecture) -> Outcome) {
 #[test]
 fn of_causes() {
     holds_for_all(a_named_cause_is_one_without_which_the_failures_go_away);
+}
+
+/// Its numbers alone blame a pool that was short before the fault began.
+#[test]
+fn a_run_checks_its_causes_by_default() {
+    let architecture = Architecture::draw(300_739);
+    let run = ops::run(&load(&architecture.text()).unwrap(), &ops::run::Options::default(), &mut control()).unwrap();
+    let graph = run.graph().unwrap();
+    assert_eq!(graph.nodes[graph.causes[0].service].name, name(architecture.fault.0));
 }
 
 #[test]

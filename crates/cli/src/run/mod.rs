@@ -279,6 +279,7 @@ fn simulate(
         let begun = Instant::now();
         let mut wanted = ops::run::Options::default();
         wanted.trace = options.trace;
+        wanted.controls = false;
         let mut report = programs::with_progress(&*scenario, || ops::run(&loaded, &wanted, &mut Control::default()))?;
         let took = begun.elapsed();
         // Only now, so that the speed is that of one run.

@@ -65,7 +65,6 @@ fn variants(loaded: &Loaded) -> String {
 fn simulate(call: &Call, loaded: &Loaded, trace: bool) -> Result<RunReport> {
     let mut options = ops::run::Options::default();
     options.trace = trace;
-    options.controls = true;
     ops::run(loaded, &options, &mut call.control())
 }
 
