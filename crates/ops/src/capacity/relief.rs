@@ -1,7 +1,7 @@
 //! Which settings must grow for a system to take more load.
 //!
 //! The numbers of a run only suggest a bottleneck: a service that waits for another looks as full as that one. So this doubles what is
-//! used most, until a run meets the objective. Then it takes back each change that the run can do without.
+//! used most, until runs meet the objective. Then it takes back each change that they can do without.
 
 use super::answer::{Answer, Trial};
 use super::question::{Detail, objective};
@@ -21,6 +21,9 @@ use serde::Serialize;
 
 /// By how many percent a relief must raise the limit of the rate. Nearer to the limit, any change may pass by chance.
 const GAIN: u64 = 20;
+
+/// Under how many seeds it must hold. A short run may meet the objective although another service is just beyond its own limit.
+const SEEDS: u64 = 3;
 
 /// How many settings are doubled at most.
 const MOST_CHANGES: usize = 6;
@@ -82,10 +85,15 @@ fn is_short_of_something(trial: &Trial) -> bool {
 
 /// Searches the changes with which the objective holds at this value.
 fn find(subject: &Subject, setting: &Setting, failed: &Trial, value: u64) -> Relief {
+    // The first run that misses the objective, or else the last.
     let run = |changes: &[Intervention]| {
-        let (holds, report) =
-            objective(&subject.with(changes).ok()?, setting, value, failed.report.seed, Detail::Graph).ok()?;
-        (report.end == End::Finished).then_some(Trial { value, report, relief: None, holds })
+        let changed = subject.with(changes).ok()?;
+        let with_seed = |number| {
+            let seed = failed.report.seed.wrapping_add(number);
+            let (holds, report) = objective(&changed, setting, value, seed, Detail::Graph).ok()?;
+            (report.end == End::Finished).then_some(Trial { value, report, relief: None, holds })
+        };
+        (1..SEEDS).try_fold(with_seed(0)?, |last, number| if last.holds { with_seed(number) } else { Some(last) })
     };
     let changes = |resources: &[Resource]| resources.iter().flat_map(|it| it.changes.clone()).collect::<Vec<_>>();
     let is_varied = |change: &Intervention| setting.path.as_ref().is_some_and(|it| it.0.starts_with(&change.key.0));
