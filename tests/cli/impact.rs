@@ -37,7 +37,7 @@ fn share(result: &Value, target: &str, fault: &str) -> f64 {
 
 #[test]
 fn failures_cost_what_the_graph_implies_and_the_cures_can_be_pasted() {
-    // At this rate one seed has enough requests, so a replay loses just as many.
+    // At this rate one seed has enough requests for a round, so a replay loses about as many as the mean.
     let place = Place::with(&[("s.toml", &SHOP.replace("20/s", "40/s"))]);
     let result = impact(&place, &[]);
     assert_eq!(result["single_points_of_failure"], serde_json::json!(["db"]));
@@ -58,7 +58,8 @@ fn failures_cost_what_the_graph_implies_and_the_cures_can_be_pasted() {
         run["operations"]["failed"].as_u64().unwrap() + run["operations"]["unknown"].as_u64().unwrap()
     };
     let worst = db["worst"].as_str().unwrap();
-    assert_eq!(failed(worst), db["faults"][worst]["lost"]);
+    let mean = db["faults"][worst]["lost"].as_u64().unwrap();
+    assert!((mean..mean * 11 / 10).contains(&failed(worst)), "it has the seed that lost most: {db}");
     assert_eq!(failed(&format!("{worst}, with another instance, and a retry on it")), 0);
     assert!(place.read("out/services/s/impact/index.html").contains("<h1>A &lt;shop&gt;</h1>"));
 }

@@ -45,7 +45,7 @@
  * @typedef {{ page: string | null, summary: JudgeSummary, text: string }} Judged
  * @typedef {{ asked: string | null, ruled_out: unknown }} Levels
  * @typedef {{ about: string, duration_ns: number, nodes: Node[], pattern: string, seed: number, text: string, title: string, variants: string[] }} Loaded
- * @typedef {{ guessed: string[], late: number, latency_p99_ns: number | null, leading_part: Part | null, lost: number, parts: Part[], recovers: boolean | null, recovery_ns: number | null, share_of_all_ppm: number, share_of_all_text: string, share_ppm: number, share_text: string, shares_ppm: Record<string, number>, shares_text: Record<string, string> }} Loss
+ * @typedef {{ guessed: string[], late: number, latency_p99_ns: number | null, leading_part: Part | null, lost: number, parts: Part[], range_ppm: number[] | null, recovers: boolean | null, recovery_ns: number | null, share_of_all_ppm: number, share_of_all_text: string, share_ppm: number, share_text: string, shares_ppm: Record<string, number>, shares_text: Record<string, string> }} Loss
  * @typedef {{ assumed: string | null, fault: string, instances: number | null, kind: string, result: Loss, role: string | null, target: string }} Measured
  * @typedef {{ column: number, from: number, help: string, line: number, message: string, to: number }} Mistake
  * @typedef {{ client: boolean, name: string }} Node

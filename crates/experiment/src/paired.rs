@@ -3,6 +3,7 @@
 //! Requests fail in bursts: one full queue loses hundreds. So two runs of the same system can differ far more than their counts suggest,
 //! and only other seeds show by how much. Both versions get the same seeds, and with them the same requests.
 
+use crate::mean::{evidence_against, mean};
 use crate::{Change, Count, Test};
 
 /// The counts of two versions, seed by seed.
@@ -75,12 +76,9 @@ impl Paired {
 
     /// By the paired t-test, or by the sign test if the differences vary too much in size for that.
     fn do_seeds_agree(&self) -> bool {
-        let differences = || self.pairs.iter().map(|(new, old)| new.fraction() - old.fraction());
-        let seeds = self.pairs.len() as f64;
-        let mean = differences().sum::<f64>() / seeds;
-        let squares_around = |centre: f64| differences().map(|it| (it - centre) * (it - centre)).sum::<f64>();
-        let by_size = (seeds - 1.0) / 2.0 * libm::log2(squares_around(0.0) / squares_around(mean));
-        let by_sign = if differences().all(|it| it * mean > 0.0) { seeds - 1.0 } else { 0.0 };
+        let differences = Vec::from_iter(self.pairs.iter().map(|(new, old)| new.fraction() - old.fraction()));
+        let (mean, by_size) = (mean(&differences), evidence_against(0.0, &differences));
+        let by_sign = if differences.iter().all(|it| it * mean > 0.0) { differences.len() as f64 - 1.0 } else { 0.0 };
         by_size.max(by_sign) >= f64::from(self.test.bits)
     }
 }

@@ -1,10 +1,11 @@
-//! Answers against oracles: a system is no worse than itself, and a queue has the capacity that Erlang's formula gives.
+//! Answers against oracles: a system is no worse than itself, its ranking is the same under any seed, and a queue has the capacity that Erlang's formula gives.
 
 use super::draw::Architecture;
-use super::{control, load, numbers};
+use super::{ONCE_WRONG, control, load, numbers};
 use faultlab::ops;
 use faultlab_experiment::{Change, Count, Paired, Test};
 use faultlab_scenario::RunOptions;
+use std::collections::BTreeMap;
 
 /// As `impact --against` does it: one pair of runs raises a suspicion, and further ones decide it. No two runs share a seed.
 fn compared_with_itself(architecture: &Architecture) -> Change {
@@ -32,6 +33,31 @@ fn a_system_differs_from_itself_in_at_most_one_comparison_of_a_hundred() {
     let (wrong, unknown) = (count(&[Change::Worse, Change::Better]), count(&[Change::Unknown]));
     println!("of {} comparisons, {wrong} are wrong and {unknown} unknown", answers.len());
     assert!(wrong * 100 <= answers.len());
+}
+
+/// The share of all requests that each failure loses. Ranges are left out, and so is a system that fails by itself.
+fn shares_under(seed: u64, number: u64) -> BTreeMap<(String, &'static str), u32> {
+    let text = Architecture::draw(number).text().replace(&format!("seed = {number}"), &format!("seed = {seed}"));
+    let mut options = ops::impact::Options::default();
+    options.cures = 0;
+    let rows = ops::impact(&load(&text).unwrap(), &options, &mut control()).map_or(Vec::new(), |ranking| ranking.rows);
+    let all = rows.iter().flat_map(|row| row.faults().map(move |(fault, loss)| (row, fault, loss)));
+    all.filter(|(.., loss)| loss.spread.is_some_and(|spread| spread.is_agreed))
+        .map(|(row, fault, loss)| ((row.target.name.clone(), fault.name()), loss.of_all.as_ppm()))
+        .collect()
+}
+
+#[test]
+#[ignore = "long"]
+fn another_seed_moves_at_most_two_losses_of_a_hundred_by_twenty_points() {
+    let mut differences = Vec::new();
+    for number in numbers().into_iter().filter(|number| !ONCE_WRONG.contains(number)) {
+        let [one, other] = [1, 20].map(|seed| shares_under(seed, number));
+        differences.extend(one.iter().filter_map(|(failure, share)| Some(share.abs_diff(*other.get(failure)?))));
+    }
+    let moved = differences.iter().filter(|difference| **difference >= 200_000).count();
+    println!("of {} losses, {moved} move by twenty points or more", differences.len());
+    assert!(differences.iter().any(|difference| *difference > 0) && moved * 50 <= differences.len());
 }
 
 /// The share of the requests to an M/M/c queue that take longer than a time. All times are in units of the mean time of work.

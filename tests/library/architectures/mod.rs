@@ -23,11 +23,11 @@ use faultlab_scenario::{RunOptions, RunReport};
 /// under which the system breaks down for a while, and two in which a sidecar's retries hide the cause. In two, a partition cuts off a
 /// service and the one behind it. In the next, it meets only answers. Then two services fill up because they wait for a third.
 /// The next needs a warm-up. Then a pool runs out because its calls wait for a service that needs relief too. Then
-/// the batch job of a service that is cut off meets the partition more often than users do. In the last, a relief holds under one seed by
-/// chance.
-const ONCE_WRONG: [u64; 24] = [
+/// the batch job of a service that is cut off meets the partition more often than users do. Then a relief holds under one seed by
+/// chance. The last has storms of hedges at random times.
+const ONCE_WRONG: [u64; 25] = [
     10_361, 10_803, 1_500, 10_849, 3_969, 4_184, 398, 494, 5_464, 28_092, 31_646, 40_868, 41_877, 41_526, 41_368,
-    41_711, 71_319, 71_809, 91_293, 200_138, 0, 301_068, 301_082, 300_304,
+    41_711, 71_319, 71_809, 91_293, 200_138, 0, 301_068, 301_082, 300_304, 310_031,
 ];
 
 /// A law holds, or says what was found.

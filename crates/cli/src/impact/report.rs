@@ -7,7 +7,7 @@ use crate::output::BAD;
 use crate::{Context, text};
 use faultlab_check::Verdict;
 use faultlab_core::engine::Share;
-use faultlab_ops::impact::{Comparison, Fault, Loss, Ranking, Row, Scope};
+use faultlab_ops::impact::{Comparison, Fault, Loss, Part, Ranking, Row, Scope};
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -132,9 +132,9 @@ fn events(ranking: &Ranking, most: usize) -> Block {
 fn lines(row: &Row, label: Cell, requests: Option<Cell>) -> Vec<Vec<Cell>> {
     let label = Cell { link: Some(row.target.file.clone()), ..label };
     let recovery = Cell { style: row.losses().any(Loss::is_lasting).then_some(BAD), ..words::recovery(row).into() };
-    let line = |line: words::Line| {
-        let cells = line.shares.into_iter().map(cell);
-        match line.part {
+    let line = |part: Option<&Part>| {
+        let cells = row.losses().map(|loss| cell(loss, part.map(|part| &*part.name)));
+        match part {
             Some(part) => [format!("  {}", words::whose(part)).into()].into_iter().chain(cells).collect(),
             None => {
                 [label.clone()].into_iter().chain(cells).chain(requests.clone()).chain([recovery.clone()]).collect()
@@ -144,14 +144,14 @@ fn lines(row: &Row, label: Cell, requests: Option<Cell>) -> Vec<Vec<Cell>> {
     words::lines(row).into_iter().map(line).collect()
 }
 
-fn cell((share, loss): (Share, &Loss)) -> Cell {
+fn cell(loss: &Loss, part: Option<&str>) -> Cell {
     let [lost, late] = [loss.lost, loss.late].map(thousands);
     let p99 = loss.p99.map_or("none".to_owned(), short);
     let mut hint = format!("{lost} requests lost, {late} of them late; p99 of all answers {p99}");
     if !loss.guessed.is_empty() {
         hint += &format!("; guessed: {}", loss.guessed.join(", "));
     }
-    Cell { bar: Some((share.as_ppm().div_ceil(10_000), hint)), ..words::cell(share, loss).into() }
+    Cell { bar: Some((loss.share_of(part).0.as_ppm().div_ceil(10_000), hint)), ..words::cell(loss, part).into() }
 }
 
 /// A card for each row whose cures were tried. So many of its best cures come with their lines.
@@ -235,6 +235,7 @@ fn summary(comparison: &Comparison) -> String {
 /// The verdict and its reason if the user has said what loss to tolerate.
 pub(super) fn tolerance(ranking: &Ranking, tolerated: Share) -> (Verdict, String) {
     let worse: Vec<&str> = ranking.exceeding(tolerated).map(|row| &*row.target.name).collect();
+    let by_chance: Vec<&str> = ranking.exceeding_by_chance(tolerated).map(|row| &*row.target.name).collect();
     let verdict = ranking.verdict(tolerated);
     let reason = match verdict {
         Verdict::Pass => {
@@ -253,6 +254,13 @@ pub(super) fn tolerance(ranking: &Ranking, tolerated: Share) -> (Verdict, String
             "more than {tolerated} is lost only by what the import has guessed: {}; check that, and take it out of `unconfirmed`",
             worse.join(", ")
         ),
+        Verdict::Unknown if !by_chance.is_empty() => format!(
+            "more than {tolerated} lost, or no recovery, only under some seeds: {}; leave more room there, or tolerate more",
+            by_chance.join(", ")
+        ),
+        Verdict::Unknown if ranking.meets_breakdown() => {
+            "under some seeds the system breaks down without any fault; fix that first".to_owned()
+        }
         Verdict::Unknown if !ranking.untested().is_empty() => {
             format!("too few requests go to {} to show a failure; choose a longer --for", ranking.untested().join(", "))
         }

@@ -2,7 +2,7 @@
 
 use crate::numbers::{count, short, thousands};
 use faultlab_core::engine::{Share, Span};
-use faultlab_ops::api::results::impact::{GUESSED, hardest_hit, unusual_faults};
+use faultlab_ops::api::results::impact::{GUESSED, hardest_hit, share_text, unusual_faults};
 pub(super) use faultlab_ops::api::results::impact::{cell, percent};
 use faultlab_ops::impact::{Comparison, Cure, Difference, Fault, Harm, Loss, Part, Ranking, Row, Tried};
 
@@ -20,27 +20,15 @@ pub(super) fn method(ranking: &Ranking) -> String {
     )
 }
 
-/// A line of a table: what its numbers are of, and one for each fault of the row.
-pub(super) struct Line<'r> {
-    /// An endpoint or a queue, or none for all requests.
-    pub(super) part: Option<&'r Part>,
-    pub(super) shares: Vec<(Share, &'r Loss)>,
-}
-
-/// The line of all requests, and one for each of the worst endpoints and queues that lost more.
-pub(super) fn lines(row: &Row) -> Vec<Line<'_>> {
-    let mut parts: Vec<&Part> = Vec::new();
+/// What the lines of a row are of: all requests, and then each of the worst endpoints and queues that lost more.
+pub(super) fn lines(row: &Row) -> Vec<Option<&Part>> {
+    let mut lines: Vec<Option<&Part>> = vec![None];
     for part in row.losses().filter_map(Loss::worst_part) {
-        if parts.iter().all(|other| other.name != part.name) {
-            parts.push(part);
+        if lines.iter().flatten().all(|other| other.name != part.name) {
+            lines.push(Some(part));
         }
     }
-    let share = |loss: &Loss, part: Option<&Part>| match part {
-        Some(part) => loss.parts.iter().find(|own| own.name == part.name).map_or(Share::NEVER, |own| own.share),
-        None => loss.of_all,
-    };
-    let line = |part| Line { part, shares: row.losses().map(|loss| (share(loss, part), loss)).collect() };
-    [None].into_iter().chain(parts.into_iter().map(Some)).map(line).collect()
+    lines
 }
 
 /// Whose requests or messages a share is of.
@@ -99,9 +87,9 @@ fn needing(loss: &Loss) -> Option<String> {
 pub(super) fn outcome(loss: &Loss) -> String {
     let lost = match loss.leading_part() {
         _ if !loss.is_complete => return "unknown".to_owned(),
-        Some(part) => format!("{} of the {}", percent(part.share), whose(part)),
+        Some(part) => format!("{} of the {}", share_text(loss, Some(&part.name)), whose(part)),
         None if loss.of_all == Share::NEVER => "nothing".to_owned(),
-        None => percent(loss.of_all),
+        None => share_text(loss, None),
     };
     let how = if loss.late * 10 > loss.lost * 9 { "too late" } else { "lost" };
     format!("{lost} {how}{}", if loss.is_lasting() { ", no recovery" } else { "" })
@@ -148,20 +136,18 @@ fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
     let is_longer = after.is_longer_outage_than(before);
     let leading = after.leading_part().filter(|_| !is_longer);
     let part = leading.map(|part| format!(" of {}", whose(part))).unwrap_or_default();
-    let share = |loss: &Loss| match leading {
-        Some(leading) => {
-            loss.parts.iter().find(|part| part.name == leading.name).map_or(Share::NEVER, |part| part.share)
-        }
-        None => loss.share(),
-    };
+    let share = |loss: &Loss| loss.share_of(leading.or(loss.leading_part()).map(|part| &*part.name));
+    // Two ranges may overlap, and would then hide the price.
+    let has_range = [before, after].iter().any(|loss| share(loss).1.is_some_and(|spread| !spread.is_agreed));
+    let loss = if has_range { "mean loss" } else { "loss" };
     let [before, after] =
-        [before, after].map(|loss| if is_longer { count(loss.lost, "request").into() } else { percent(share(loss)) });
+        [before, after].map(|loss| if is_longer { count(loss.lost, "request").into() } else { percent(share(loss).0) });
     let growth = if before == after { format!("stays {after}") } else { format!("goes from {before} to {after}") };
     // It need not be the assumed machine or the fault that the table shows.
     let is_assumed = target.assumed.is_some() && !target.is_service();
     let what =
         if is_assumed { format!("one {} {}", target.scope.name(), fault.verb()) } else { target.happening(*fault) };
-    format!("if {what}, the loss{part} {growth}{lasting}")
+    format!("if {what}, the {loss}{part} {growth}{lasting}")
 }
 
 /// The cures that do more harm than good, each with its harm.
@@ -191,7 +177,8 @@ pub(super) fn remarks_on(comparison: &Comparison) -> Vec<(&'static str, String)>
         .mended
         .iter()
         .map(|how| ("Note", format!("No failures were compared, because the old version was broken. {how}.")));
-    let of_ranking = comparison.ranking.iter().flat_map(|ranking| &ranking.notes).map(ToString::to_string);
+    let of_ranking =
+        comparison.ranking.iter().flat_map(|it| it.undecided.iter().chain(&it.notes)).map(ToString::to_string);
     let notes = comparison.notes.iter().cloned().chain(of_ranking).map(|note| ("Note", note));
     let rollouts = comparison.worse.iter().filter(|it| it.fault == Fault::Rollout).map(|it| &it.target);
     let rollouts =
@@ -208,6 +195,7 @@ pub(super) fn remarks(ranking: &Ranking) -> Vec<(&'static str, String)> {
         let stopped = "Runs with a ? reached their limit of events. Raise it with --set limits.events=100000000.";
         remarks.push(("Unknown", stopped.to_owned()));
     }
+    remarks.extend(ranking.undecided.iter().map(|what| ("Unknown", what.to_string())));
     let mut guessed: Vec<&str> = Vec::new();
     for guess in losses().flat_map(|loss| &loss.guessed) {
         guessed.extend((!guessed.contains(guess)).then_some(guess));

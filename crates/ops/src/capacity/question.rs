@@ -41,7 +41,7 @@ pub(super) type Attempt = std::result::Result<(bool, RunReport), Option<String>>
 pub(super) enum Detail {
     None,
     Graph,
-    /// The graph, and control runs if there are several faults to tell apart.
+    /// The graph, and the control runs that check its causes.
     Causes,
 }
 
@@ -253,7 +253,7 @@ pub(super) fn objective(subject: &Subject, setting: &Setting, value: u64, seed: 
     })?;
     let options = RunOptions { seed: Some(seed), trace: false };
     let mut run = if detail == Detail::None { scenario.run(&options) } else { scenario.run_with_graph(&options) };
-    if detail == Detail::Causes && run.graph().is_some_and(|graph| graph.faults.len() > 1) {
+    if detail == Detail::Causes {
         scenario.check_causes(&mut run);
     }
     let holds = unmet(&run).next().is_none();

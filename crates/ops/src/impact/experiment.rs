@@ -3,6 +3,7 @@
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
 use super::loss::{Loss, Standards};
+use super::rounds::repeated;
 use super::sample::{self, LONGEST, Sample, Sampling, USUAL};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
@@ -40,7 +41,7 @@ pub(super) struct Experiment {
     /// How it differs from the file, where the reader would not expect that.
     pub(super) notes: Vec<String>,
     pub(super) lasts: Span,
-    /// Under how many seeds each failure runs.
+    /// Under how many seeds each failure runs in one round.
     pub(super) seeds: u64,
     pub(super) options: Options,
     /// As long as two faults under each seed.
@@ -50,10 +51,10 @@ pub(super) struct Experiment {
     pub(super) strained: Vec<String>,
     /// The file with its `[expect]`.
     pub(super) objective: Table,
-    /// The healthy samples, by the index of their length. There is none if a run reached its limit of events.
-    baselines: Runner<usize, Option<Baseline>>,
-    /// The runs with a failure, by its name and their changes.
-    losses: Runner<Vec<String>, Loss>,
+    /// The healthy samples, by the index of their length and their round. There is none if a run reached its limit of events.
+    baselines: Runner<(usize, u64), Option<Baseline>>,
+    /// The runs with a failure, by its name with their changes, and their round.
+    losses: Runner<(Vec<String>, u64), Loss>,
 }
 
 /// A run without a fault.
@@ -84,7 +85,7 @@ impl Experiment {
     /// A longer warm-up, if the system does worse at first than later on.
     fn longer_warm_up(&self) -> Result<Option<Span>> {
         let course = |system: &Self| {
-            let sample = system.healthy_sample(self.watched_rung())?;
+            let sample = system.healthy_sample(self.watched_rung(), 0)?;
             Ok(sample.map(|sample| Course::of_outcomes(&sample.outcomes)))
         };
         let Some(run) = course(self)? else { return Ok(None) };
@@ -151,7 +152,7 @@ impl Experiment {
 
     /// The healthy run that is as long as a failure is watched.
     fn watched_baseline(&self) -> Result<Option<Arc<Outcomes>>> {
-        self.baseline(self.watched_rung())
+        self.baseline(self.watched_rung(), 0)
     }
 
     fn watched_rung(&self) -> usize {
@@ -163,7 +164,7 @@ impl Experiment {
     pub(super) fn long_run(&self) -> Arc<Outcomes> {
         let times = objective::requests_needed(&self.objective) / self.healthy.stats.invoked.max(sample::REQUESTS);
         let length = self.lasts.times(2 * times).max(self.begins() + self.lasts + self.watched());
-        let longest = self.baseline(self.rung(length)).ok().flatten();
+        let longest = self.baseline(self.rung(length), 0).ok().flatten();
         longest.or_else(|| self.watched_baseline().ok()?).unwrap_or_else(|| outcomes(&self.healthy).clone().into())
     }
 
@@ -193,7 +194,7 @@ impl Experiment {
     /// The smallest loss that a run of this length can tell from the failures of the healthy one.
     pub(super) fn resolution(&self, length: Span) -> Option<Share> {
         let rung = self.rung(length);
-        let total = self.standards.total(&*self.baseline(rung).ok()??);
+        let total = self.standards.total(&*self.baseline(rung, 0).ok()??);
         Some(Count { all: total.good() / LENGTHS[rung], bad: chance(total.bad.div_ceil(LENGTHS[rung])) }.share())
     }
 
@@ -253,7 +254,7 @@ impl Experiment {
     /// Whether it breaks down by itself in a run of up to this length, or of the longest that a backlog is watched. A system at its
     /// limit may come back, so the longest run does not stand for the shorter ones.
     pub(super) fn collapses_within(&self, length: Span) -> bool {
-        (0..=self.rung(length.min(self.lasts.times(DRAINING)))).any(|rung| self.baseline(rung).is_err())
+        (0..=self.rung(length.min(self.lasts.times(DRAINING)))).any(|rung| self.baseline(rung, 0).is_err())
     }
 
     fn unhealthy(&self, what: &str) -> Error {
@@ -332,8 +333,26 @@ impl Experiment {
         names.any(|name| self.subject.failover(name).is_some() && keeps(name))
     }
 
-    /// Runs a failure. Most systems recover at once, so only the others are watched for long.
+    /// Runs a failure until its seeds agree.
     pub(super) fn run(&self, target: &Target, fault: Fault) -> Result<Loss> {
+        self.run_if(target, fault, &|_| true)
+    }
+
+    /// Only the first round, for a caller that has seeds of its own.
+    pub(super) fn run_once(&self, target: &Target, fault: Fault) -> Result<Loss> {
+        self.run_if(target, fault, &|_| false)
+    }
+
+    /// The further rounds follow only if the first shows something to report.
+    pub(super) fn run_if(&self, target: &Target, fault: Fault, is_news: &dyn Fn(&Loss) -> bool) -> Result<Loss> {
+        let run = |round| self.run_round(target, fault, round);
+        let first = run(0)?;
+        let loss = if is_news(&first) { repeated(first, run) } else { first };
+        Ok(Loss { guessed: guesses::of(self, target, fault), ..loss })
+    }
+
+    /// Most systems recover at once, so only the others are watched for long.
+    fn run_round(&self, target: &Target, fault: Fault, round: u64) -> Result<Loss> {
         let away = match fault {
             Fault::Crash => target.services.iter().map(|service| service.startup).fold(self.lasts, Span::max),
             Fault::Rollout => target.rollout,
@@ -350,7 +369,7 @@ impl Experiment {
         let longest = self.begins() + away + self.watched().max(self.standards.slowest().times(2));
         let drained = self.lasts.times(DRAINING).max(self.length_of(fault).times(3));
         let first = if self.may_relapse(target) { longest } else { shortest };
-        let mut loss = self.run_for(target, fault, ended, self.rung(first))?;
+        let mut loss = self.run_for(target, fault, ended, self.rung(first), round)?;
         loop {
             let is_watched = loss.duration >= longest;
             let until = if is_watched && loss.has_backlog { drained } else { longest };
@@ -358,7 +377,7 @@ impl Experiment {
             if !loss.is_lasting() && !loss.is_open || self.lasts.times(LENGTHS[rung]) <= loss.duration {
                 return Ok(loss);
             }
-            let longer = self.run_for(target, fault, ended, rung);
+            let longer = self.run_for(target, fault, ended, rung, round);
             if is_watched && !longer.as_ref().is_ok_and(|longer| longer.is_complete) {
                 return Ok(loss);
             }
@@ -367,30 +386,30 @@ impl Experiment {
     }
 
     /// The runs of a failure that has ended at this moment.
-    fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
+    fn run_for(&self, target: &Target, fault: Fault, ended: Span, rung: usize, round: u64) -> Result<Loss> {
         let length = self.lasts.times(LENGTHS[rung]);
         let changes = self.changes_for(target, fault, self.length_of(fault), length);
         let variant = [vec![fault.name().to_owned()], as_arguments(&changes)].concat();
-        let loss = self.losses.try_run(variant, || self.loss(&self.sample(&changes)?, fault, ended, rung))?;
-        Ok(Loss { guessed: guesses::of(self, target, fault), ..loss })
+        self.losses.try_run((variant, round), || self.loss(&self.sample(&changes, round)?, fault, ended, rung, round))
     }
 
     /// The same for at least this length, where the failure does not end. The run is the worst of the sample.
     pub(super) fn run_to_the_end(&self, target: &Target, fault: Fault, length: Span) -> Result<(RunReport, Loss)> {
         let rung = self.rung(length);
         let length = self.lasts.times(LENGTHS[rung]);
-        let sample = self.sample(&self.changes_for(target, fault, length, length))?;
+        let sample = self.sample(&self.changes_for(target, fault, length, length), 0)?;
         // Only its shares have a meaning, and it has nothing to recover from.
-        let loss = Loss { recovery: Some(Span::ZERO), ..self.loss(&sample, fault, self.begins() + self.lasts, rung)? };
+        let loss =
+            Loss { recovery: Some(Span::ZERO), ..self.loss(&sample, fault, self.begins() + self.lasts, rung, 0)? };
         Ok((sample.worst.0, loss))
     }
 
-    fn sample(&self, changes: &[Intervention]) -> Result<Sample> {
-        Ok(Sample::of(&*self.subject.read(changes)?, self.seeds, &self.standards))
+    fn sample(&self, changes: &[Intervention], round: u64) -> Result<Sample> {
+        Ok(Sample::of(&*self.subject.read(changes)?, round * self.seeds..(round + 1) * self.seeds, &self.standards))
     }
 
-    fn loss(&self, sample: &Sample, fault: Fault, ended: Span, rung: usize) -> Result<Loss> {
-        let healthy = self.baseline(rung)?.filter(|_| sample.is_complete());
+    fn loss(&self, sample: &Sample, fault: Fault, ended: Span, rung: usize, round: u64) -> Result<Loss> {
+        let healthy = self.baseline(rung, round)?.filter(|_| sample.is_complete());
         let clients = self.subject.nodes.iter().filter(|node| node.client).count() as u64 * self.seeds;
         let compare = |healthy: &Outcomes| {
             self.standards.compare(&sample.outcomes, healthy, clients, self.length_of(fault), ended)
@@ -432,8 +451,8 @@ impl Experiment {
         LENGTHS.iter().position(|times| self.lasts.times(*times) >= length).unwrap_or(LENGTHS.len() - 1)
     }
 
-    fn baseline(&self, rung: usize) -> Result<Option<Arc<Outcomes>>> {
-        match self.healthy_sample(rung)? {
+    fn baseline(&self, rung: usize, round: u64) -> Result<Option<Arc<Outcomes>>> {
+        match self.healthy_sample(rung, round)? {
             Some(Baseline { collapses: true, .. }) => {
                 let length = self.lasts.times(LENGTHS[rung]);
                 Err(self.unhealthy(&format!("within {length} most requests fail or are late")))
@@ -442,13 +461,13 @@ impl Experiment {
         }
     }
 
-    fn healthy_sample(&self, rung: usize) -> Result<Option<Baseline>> {
+    fn healthy_sample(&self, rung: usize, round: u64) -> Result<Option<Baseline>> {
         let length = self.lasts.times(LENGTHS[rung]);
-        self.baselines.try_run(rung, || {
-            if rung == 0 && self.seeds == 1 {
+        self.baselines.try_run((rung, round), || {
+            if (rung, round, self.seeds) == (0, 0, 1) {
                 return Ok(Some(Baseline { outcomes: outcomes(&self.healthy).clone().into(), collapses: false }));
             }
-            let sample = self.sample(&[self.subject.measuring(length)])?;
+            let sample = self.sample(&[self.subject.measuring(length)], round)?;
             let collapses = self.standards.collapses(&sample.outcomes);
             Ok(sample.is_complete().then(|| Baseline { outcomes: sample.outcomes.into(), collapses }))
         })

@@ -3,7 +3,7 @@
 //! Requests count by the time at which they began, so each counts once, however long it waits. A request is *lost* if it fails, gets no
 //! answer or gets it late. Each endpoint and each queue is judged apart as well.
 
-use super::objective;
+use super::{Spread, objective};
 use crate::what_if::{Normal, chance, counts, percentile_99};
 use faultlab_check::outcomes::Outcomes;
 use faultlab_core::engine::metrics::Series;
@@ -31,9 +31,11 @@ pub struct Loss {
     pub late: u64,
     /// The share of all requests that was lost in the worst stretch of time that is as long as a fault.
     pub of_all: Share,
-    /// The same for each endpoint and each queue that lost any.
+    /// If that is the mean of several seeds: how they differ.
+    pub spread: Option<Spread>,
+    /// The share of each endpoint and each queue that lost any.
     pub parts: Vec<Part>,
-    /// How long after the fault the system was healthy again; `None` if it was not.
+    /// How long after the fault the system was healthy again; `None` if it was not. Of several seeds it is the median.
     pub recovery: Option<Span>,
     /// The 99th percentile of the latency.
     pub p99: Option<Span>,
@@ -46,14 +48,18 @@ pub struct Loss {
     pub(super) sample: u64,
     /// Whether requests were open at the end that could still have been answered in time.
     pub(super) is_open: bool,
+    /// Whether the system recovered under most seeds, but not under all.
+    pub(super) lasts_sometimes: bool,
+    /// Whether a seed was left out, because the system broke down under it without any fault.
+    pub(super) meets_breakdown: bool,
     /// Whether a queue had not recovered at the end.
     pub(super) has_backlog: bool,
     pub(super) retries: u64,
     /// How long the run was.
     pub(super) duration: Span,
-    /// Which run of the sample lost most.
+    /// Which of its runs lost most.
     pub(super) worst_run: u64,
-    /// The requests that all these runs lost together.
+    /// The requests that the runs of a sample lost together.
     pub(super) lost_of_sample: u64,
 }
 
@@ -67,6 +73,8 @@ pub struct Part {
     pub is_queue: bool,
     /// The share of its requests or messages that was lost.
     pub share: Share,
+    /// If it stands out and that is the mean of several seeds: how they differ.
+    pub spread: Option<Spread>,
     /// Whether it lost clearly more than all requests together did.
     pub stands_out: bool,
     pub(super) sample: u64,
@@ -94,7 +102,18 @@ impl Loss {
         self.leading_part().map_or(self.of_all, |part| part.share)
     }
 
-    /// What an endpoint, a queue or all requests lost. A part that lost nothing has no sample.
+    /// What an endpoint, a queue or all requests lost, and how that differs between seeds.
+    pub fn share_of(&self, part: Option<&str>) -> (Share, Option<Spread>) {
+        let Some(name) = part else { return (self.of_all, self.spread) };
+        self.part(name).map_or((Share::NEVER, None), |part| (part.share, part.spread))
+    }
+
+    /// How each share that a table shows differs between seeds.
+    pub(super) fn spreads(&self) -> impl Iterator<Item = Spread> {
+        self.parts.iter().filter_map(|part| part.spread).chain(self.spread)
+    }
+
+    /// That share with its sample. A part that lost nothing has none.
     pub(super) fn count_of(&self, part: Option<&str>) -> Count {
         let Some(name) = part else { return Count::with_share(self.of_all, self.sample) };
         self.part(name).map_or(Count::default(), |part| Count::with_share(part.share, part.sample))
@@ -105,13 +124,17 @@ impl Loss {
         self.part(queue).map_or(Count::default(), |part| Count::with_share(part.destroyed, part.sample))
     }
 
-    fn part(&self, name: &str) -> Option<&Part> {
+    pub(super) fn part(&self, name: &str) -> Option<&Part> {
         self.parts.iter().find(|part| part.name == name)
     }
 
     /// Whether the system had not recovered when the run ended.
     pub fn is_lasting(&self) -> bool {
         self.is_complete && self.recovery.is_none()
+    }
+
+    pub(super) fn always_recovers(&self) -> bool {
+        !self.is_lasting() && !self.lasts_sometimes
     }
 
     /// Whether anything was lost, or the system did not recover.
@@ -300,7 +323,8 @@ impl Standards {
             if count > 0 {
                 let Worst { lost: gone, of } = if is_queue { failed.worst(window, first) } else { Worst::default() };
                 let (share, destroyed) = (share(count, sample), share(gone, of));
-                loss.parts.push(Part { name: name.clone(), is_queue, share, stands_out: is_queue, sample, destroyed });
+                let name = name.clone();
+                loss.parts.push(Part { name, is_queue, share, spread: None, stands_out: is_queue, sample, destroyed });
             }
             if !is_queue {
                 all_lost.add(&lost);

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `targets`, `events` | what can fail, and how |
 //! | `steady` | the system in which they fail |
-//! | `experiment`, `sample`, `loss`, `objective` | one failure, compared with a healthy run |
+//! | `experiment`, `sample`, `rounds`, `loss`, `objective` | one failure, compared with a healthy run |
 //! | `runner` | many failures, and the trials of cures |
 //! | `parts` | the failures, shared out among several callers |
 //! | `headroom` | failures that overload what they leave |
@@ -25,6 +25,7 @@ mod notes;
 mod objective;
 mod parts;
 mod ranking;
+mod rounds;
 mod runner;
 mod sample;
 mod steady;
@@ -37,6 +38,7 @@ use faultlab_core::text;
 pub use loss::{Loss, Part};
 pub use parts::{Measured, measure_part, rank_measured};
 pub use ranking::{Harm, Ranking, Row, Tried};
+pub use rounds::Spread;
 pub use targets::{Fault, Scope, Target};
 
 use crate::what_if::{SERVICES, Subject};

@@ -1,10 +1,12 @@
 //! Where a ranking says less than it seems to.
 
+use super::rounds::MAX_ROUNDS;
 use super::runner::NEIGHBOURS;
 use super::{Fault, Loss, Ranking, Row, Scope};
 use crate::changes::get;
 use crate::what_if::{failing_optional_calls, own_requests};
 use faultlab_architecture::Service;
+use faultlab_core::engine::ordered::OrderedSet;
 use faultlab_core::engine::{Share, Span, Text};
 use faultlab_core::text;
 use faultlab_report::graph::{Cause, Health, Phase};
@@ -17,19 +19,43 @@ const FEWEST: u64 = 25;
 /// How many names a note lists.
 const LISTED: usize = 5;
 
+/// Where the seeds of a ranking disagree.
+pub(super) fn undecided(ranking: &Ranking) -> Vec<Text> {
+    let rows = || ranking.rows.iter().chain(&ranking.events);
+    let cures = rows().flat_map(|row| &row.cures);
+    let of_cures = cures.flat_map(|it| {
+        let harm = it.harm.iter().flat_map(|harm| [&harm.before, &harm.after]);
+        harm.chain(it.remains.iter().map(|(_, loss)| loss)).chain(it.helps.then_some(&it.loss))
+    });
+    let has_range = rows().flat_map(Row::losses).chain(of_cures).flat_map(Loss::spreads).any(|it| !it.is_agreed);
+    let range = text!("Chance decides a loss with a range. It is the least and the most of up to {MAX_ROUNDS} tries.");
+    let breakdown = text!(
+        "Under some seeds most requests fail or are late even without a fault. The numbers leave out those seeds. Fix that first."
+    );
+    let fragile = rows().filter(|row| row.losses().any(|loss| loss.lasts_sometimes)).map(|row| row.target.name.clone());
+    let lasting = listed(Vec::from_iter(fragile.collect::<OrderedSet<_>>()))
+        .map(|names| text!("The system usually recovers, but under some seeds it does not, in the rows of {names}."));
+    [has_range.then_some(range), lasting, ranking.meets_breakdown().then_some(breakdown)]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// The first of some names, if there are any.
+fn listed(names: Vec<String>) -> Option<Text> {
+    let listed = names[..names.len().min(LISTED)].join(", ");
+    (!names.is_empty()).then(|| match names.len().saturating_sub(LISTED) {
+        0 => listed.into(),
+        more => text!("{listed} and {more} more"),
+    })
+}
+
 pub(super) fn of(ranking: &Ranking) -> Vec<Text> {
     let experiment = &ranking.experiment;
     let missed = ranking.missed.iter().map(|missed| text!("The objective is missed even without a fault: {missed}."));
     let strained = strain(&experiment.healthy).map(|cause| text!("Even without a fault, {cause} Fix that first."));
     let mut notes: Vec<Text> = missed.chain(strained).collect();
-    let mut note = |names: Vec<String>, sentence: &dyn Fn(Text) -> Text| {
-        let listed = names[..names.len().min(LISTED)].join(", ");
-        let listed = match names.len().saturating_sub(LISTED) {
-            0 => listed.into(),
-            more => text!("{listed} and {more} more"),
-        };
-        notes.extend((!names.is_empty()).then(|| sentence(listed)));
-    };
+    let mut note = |names: Vec<String>, sentence: &dyn Fn(Text) -> Text| notes.extend(listed(names).map(sentence));
 
     let text = |names: Text| {
         text!(
@@ -54,7 +80,7 @@ pub(super) fn of(ranking: &Ranking) -> Vec<Text> {
     let seeds = Some(experiment.seeds).filter(|seeds| *seeds > 1).map(|seeds| seeds.to_string());
     note(Vec::from_iter(seeds), &|seeds| {
         text!(
-            "A failure meets few requests, so each is tried under {seeds} seeds. The scenario of a row has the seed that lost most."
+            "A failure meets few requests, so each is tried under {seeds} seeds or more. The scenario of a row has the seed that lost most."
         )
     });
 

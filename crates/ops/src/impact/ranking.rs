@@ -25,7 +25,7 @@ const SEEN: u64 = 5;
 pub struct Ranking {
     /// The title of the scenario.
     pub title: String,
-    /// The seed of all runs.
+    /// The seed of the first run of each failure. Further seeds follow from it.
     pub seed: u64,
     /// How long each fault lasted.
     pub lasts: Span,
@@ -54,6 +54,8 @@ pub struct Ranking {
     /// Rollouts, peaks, growth, slow failovers, long crashes, and a lost machine and zone if the file has none: each with one fault.
     /// Only failovers and long crashes count for a verdict.
     pub events: Vec<Row>,
+    /// What its seeds could not decide.
+    pub undecided: Vec<Text>,
     /// What was not tried, and where the results say less than they seem to.
     pub notes: Vec<Text>,
     /// All zones and machines that were tried for the events, which show only the worst.
@@ -145,10 +147,12 @@ impl Ranking {
             requests: (experiment.healthy.stats.ok / 2).div_ceil(experiment.seeds),
             rows,
             events,
+            undecided: Vec::new(),
             notes: Vec::new(),
             assumed_places: Vec::new(),
             experiment,
         };
+        ranking.undecided = notes::undecided(&ranking);
         ranking.notes =
             [of_runs, notes::of(&ranking), ranking.experiment.notes.iter().map(Text::from).collect()].concat();
         ranking
@@ -185,21 +189,26 @@ impl Ranking {
         self.counted().flat_map(Row::losses).all(|loss| loss.is_complete)
     }
 
+    /// Whether the system broke down without any fault under one of the further seeds.
+    pub fn meets_breakdown(&self) -> bool {
+        self.rows.iter().chain(&self.events).flat_map(Row::losses).any(|loss| loss.meets_breakdown)
+    }
+
     /// The endpoints that get so few requests that a failure may meet none.
     pub fn untested(&self) -> Vec<&str> {
         self.experiment.rarely_asked(SEEN).collect()
     }
 
     /// Whether the system meets its objective, and survives the failure of each instance, machine and zone with at most this loss. That
-    /// is unknown if so small a loss is below the [`resolution`](Self::resolution), an endpoint is [untested](Self::untested), or only
-    /// [unconfirmed](Target::is_unconfirmed) targets lose more.
+    /// is unknown if so small a loss is below the [`resolution`](Self::resolution), an endpoint is [untested](Self::untested), only
+    /// [unconfirmed](Target::is_unconfirmed) targets or [some seeds](Self::exceeding_by_chance) lose more, or a seed
+    /// [meets a breakdown](Self::meets_breakdown).
     pub fn verdict(&self, tolerated: Share) -> Verdict {
-        let is_clean = self.exceeding(tolerated).next().is_none();
+        let is_clean = self.exceeding(tolerated).chain(self.exceeding_by_chance(tolerated)).next().is_none();
+        let is_tested = self.is_complete() && tolerated >= self.resolution && self.untested().is_empty();
         match self.missed.is_some() || self.exceeding(tolerated).any(|row| !row.target.is_unconfirmed) {
             true => Verdict::Fail,
-            false if is_clean && self.is_complete() && tolerated >= self.resolution && self.untested().is_empty() => {
-                Verdict::Pass
-            }
+            false if is_clean && is_tested && !self.meets_breakdown() => Verdict::Pass,
             false => Verdict::Unknown,
         }
     }
@@ -207,6 +216,14 @@ impl Ranking {
     /// The rows and failovers that [exceed](Row::exceeds) a loss.
     pub fn exceeding(&self, tolerated: Share) -> impl Iterator<Item = &Row> {
         self.judged(move |row| row.exceeds(tolerated))
+    }
+
+    /// Those that exceed it under some seeds, but not on average.
+    pub fn exceeding_by_chance(&self, tolerated: Share) -> impl Iterator<Item = &Row> {
+        self.judged(move |row| {
+            let does_sometimes = |loss: &Loss| loss.lasts_sometimes || loss.spreads().any(|it| it.most > tolerated);
+            !row.target.is_service() && !row.exceeds(tolerated) && row.losses().any(does_sometimes)
+        })
     }
 
     /// The scenario with the worst fault of a row.

@@ -23,10 +23,6 @@ pub(super) struct Runner<'r, 'c> {
 /// A failure in a system.
 pub(super) type Trial<'t> = (&'t Experiment, &'t Target, Fault);
 
-fn attempt((experiment, target, fault): Trial) -> Result<Loss> {
-    experiment.run(target, fault)
-}
-
 /// A cure with the system that has it. That has its own healthy runs, so it gives the numbers that the user gets who pastes the cure.
 type Candidate = (Tried, Experiment);
 
@@ -58,14 +54,15 @@ impl<'r, 'c> Runner<'r, 'c> {
         Ok(results)
     }
 
-    /// The losses in the same order. A trial has an error if its changes contradict the file's own settings.
-    pub(super) fn run(&mut self, trials: &[Trial]) -> Result<Vec<Result<Loss>>> {
-        self.each(trials.len(), &|number| attempt(trials[number]))
+    /// The first round of each, in the same order. A trial has an error if its changes contradict the file's own settings.
+    pub(super) fn run_once(&mut self, trials: &[Trial]) -> Result<Vec<Result<Loss>>> {
+        self.each(trials.len(), &|number| trials[number].0.run_once(trials[number].1, trials[number].2))
     }
 
-    /// The same, and the caller hears of each loss.
+    /// The same with all rounds, and the caller hears of each loss.
     pub(super) fn run_aloud(&mut self, trials: &[Trial]) -> Result<Vec<Result<Loss>>> {
-        self.each_heard(trials.len(), &|number| attempt(trials[number]), &mut |control, number, loss| {
+        let attempt = |number: usize| trials[number].0.run(trials[number].1, trials[number].2);
+        self.each_heard(trials.len(), &attempt, &mut |control, number, loss| {
             let ((_, target, fault), Ok(loss)) = (trials[number], loss) else { return Ok(()) };
             let (done, planned) = (number as u64 + 1, trials.len() as u64);
             control
@@ -156,10 +153,14 @@ impl<'r, 'c> Runner<'r, 'c> {
             let mut cure = cures[number].clone();
             let system = experiment.with(&cure.interventions).ok()?;
             let target = moved(&system, &row.target, fault)?;
-            let loss = system.run(&target, fault).ok()?.judged_like(uncured);
+            let is_better = |loss: &Loss| loss.is_better_than(uncured) && !loss.is_lasting();
+            let loss = system.run_if(&target, fault, &|first| is_better(&first.clone().judged_like(uncured)));
+            let loss = loss.ok()?.judged_like(uncured);
             cure.manifests = manifests::of(&experiment.subject, &target, &cure);
-            let is_sound = !Test::ANY.is_worse(system.usual_loss(), experiment.usual_loss());
-            let helps = is_sound && loss.is_better_than(uncured) && !loss.is_lasting();
+            let is_sound = !Test::ANY.is_worse(system.usual_loss(), experiment.usual_loss())
+                && (uncured.meets_breakdown || !loss.meets_breakdown)
+                && (uncured.lasts_sometimes || !loss.lasts_sometimes);
+            let helps = is_sound && is_better(&loss);
             Some((Tried { cure, loss, helps, remains: None, harm: None, target }, system))
         })?;
         let mut candidates: Vec<Candidate> = candidates.into_iter().flatten().collect();
@@ -171,13 +172,14 @@ impl<'r, 'c> Runner<'r, 'c> {
     fn against_the_others(&mut self, row: &Row, candidates: &mut [Candidate]) -> Result<()> {
         let others: Vec<Fault> = row.faults().map(|(fault, _)| fault).filter(|fault| *fault != row.worst().0).collect();
         for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
-            let trials: Vec<Trial> = others.iter().map(|fault| (&*system, &tried.target, *fault)).collect();
-            let losses = others.iter().zip(self.run(&trials)?).filter_map(|(fault, loss)| Some((*fault, loss.ok()?)));
-            let worse = losses.filter(|(_, loss)| loss.is_notably_worse_than(&tried.loss));
+            let is_worse = |loss: &Loss| loss.is_notably_worse_than(&tried.loss);
+            let losses =
+                self.each(others.len(), &|number| side_effect((system, &tried.target, others[number]), &is_worse))?;
+            let worse = others.iter().zip(losses).filter_map(|(fault, loss)| Some((*fault, loss?)));
             tried.remains = worse.max_by_key(|(_, loss)| loss.severity());
             // No gain makes up for an outage that does not end.
             let Some((fault, after)) = tried.remains.clone().filter(|(_, loss)| loss.is_lasting()) else { continue };
-            if let Some((_, before)) = row.faults().find(|(own, loss)| *own == fault && !loss.is_lasting()) {
+            if let Some((_, before)) = row.faults().find(|(own, loss)| *own == fault && loss.always_recovers()) {
                 tried.harm = Some(Harm { target: tried.target.clone(), fault, before: before.clone(), after });
                 tried.helps = false;
             }
@@ -207,7 +209,7 @@ impl<'r, 'c> Runner<'r, 'c> {
         let mut neighbours = Vec::new();
         for row in all {
             let target = grown(&row.target).filter(|_| !row.worst().0.is_long_absence()).unwrap_or(&row.target);
-            for (fault, before) in row.faults().filter(|(_, loss)| loss.is_complete && !loss.is_lasting()) {
+            for (fault, before) in row.faults().filter(|(_, loss)| loss.is_complete && loss.always_recovers()) {
                 let strains = match (target.scope, fault) {
                     (_, Fault::Peak) => true,
                     (_, Fault::Rollout) => is_near(target),
@@ -227,11 +229,12 @@ impl<'r, 'c> Runner<'r, 'c> {
         neighbours.truncate(NEIGHBOURS);
         let in_system = |(target, fault, before, _, was)| Some((moved(system, target, fault)?, fault, before, was));
         let neighbours: Vec<(Target, Fault, &Loss, &Target)> = neighbours.into_iter().filter_map(in_system).collect();
-        let trials: Vec<Trial> = neighbours.iter().map(|(target, fault, ..)| (system, target, *fault)).collect();
-        let losses = self.run(&trials)?;
+        let losses = self.each(neighbours.len(), &|number| {
+            let (target, fault, before, _) = &neighbours[number];
+            side_effect((system, target, *fault), &|after| is_harm(after, before))
+        })?;
         let mut harms = Vec::new();
         for ((target, fault, before, was), after) in neighbours.into_iter().zip(losses) {
-            let after = after.ok().filter(|after| is_harm(after, before));
             harms.extend(after.map(|after| (Harm { target, fault, before: before.clone(), after }, was)));
         }
         harms.order_by_key(|(harm, _)| harm.size());
@@ -250,7 +253,8 @@ impl<'r, 'c> Runner<'r, 'c> {
     fn recurs(&mut self, trials: [Trial; 2]) -> Result<bool> {
         let mut paired = [Paired::new(Test::NOTABLE, Change::Worse)];
         Paired::decide(&mut paired, trials[0].0.healthy.seed, |seed, _| -> Result<_> {
-            let losses = self.each(2, &|side| trials[side].0.with_seed(seed)?.run(trials[side].1, trials[side].2))?;
+            let losses =
+                self.each(2, &|side| trials[side].0.with_seed(seed)?.run_once(trials[side].1, trials[side].2))?;
             let pair = |after: &Loss, before: &Loss| {
                 let part = after.leading_part().map(|part| &*part.name);
                 match [is_harm(after, before), is_harm(before, after)] {
@@ -266,6 +270,12 @@ impl<'r, 'c> Runner<'r, 'c> {
         })?;
         Ok(paired[0].answer() != Change::Same)
     }
+}
+
+/// What another failure costs with a cure, if that is bad. One seed without recovery is enough for an outage that does not end.
+fn side_effect((system, target, fault): Trial, is_bad: &dyn Fn(&Loss) -> bool) -> Option<Loss> {
+    let loss = system.run_if(target, fault, &|first| is_bad(first) && !first.is_lasting()).ok()?;
+    Some(Loss { recovery: loss.recovery.filter(|_| !loss.lasts_sometimes), ..loss }).filter(is_bad)
 }
 
 fn is_harm(after: &Loss, before: &Loss) -> bool {

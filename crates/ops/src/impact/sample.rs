@@ -10,6 +10,7 @@ use faultlab_core::engine::Span;
 use faultlab_core::engine::metrics::Histogram;
 use faultlab_core::sim::End;
 use faultlab_scenario::{AnyScenario, RunOptions, RunReport};
+use std::ops::Range;
 
 /// How long a fault lasts, unless a request takes nearly as long.
 pub(super) const USUAL: Span = Span::from_secs(10);
@@ -74,21 +75,22 @@ pub(super) struct Sample {
 }
 
 impl Sample {
-    pub(super) fn of(scenario: &dyn AnyScenario, seeds: u64, standards: &Standards) -> Self {
+    /// The runs with these numbers.
+    pub(super) fn of(scenario: &dyn AnyScenario, numbers: Range<u64>, standards: &Standards) -> Self {
         let run = |number| scenario.run(&RunOptions { seed: Some(seed(scenario.seed(), number)), trace: false });
         let harm = |run: &RunReport| {
             let dead: u64 = dead_letters(run).map(|(_, count)| count.bad).sum();
             (run.end != End::Finished, standards.total(outcomes(run)).bad, dead)
         };
-        let first = run(0);
+        let first = run(numbers.start);
         let mut greatest = harm(&first);
         let mut sample = Self {
             outcomes: outcomes(&first).clone(),
             latency: first.stats.latency.clone(),
             retries: first.stats.note("retries"),
-            worst: (first, 0),
+            worst: (first, numbers.start),
         };
-        for number in 1..seeds {
+        for number in numbers.skip(1) {
             if !sample.is_complete() {
                 break;
             }

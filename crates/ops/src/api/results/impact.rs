@@ -20,10 +20,19 @@ pub fn percent(share: Share) -> String {
     }
 }
 
-/// A share of a loss as every table shows it.
-pub fn cell(share: Share, loss: &impact::Loss) -> String {
+/// What all requests or a part lost: `37%`, or `4.0–96%` if the seeds do not agree on a mean.
+pub fn share_text(loss: &impact::Loss, part: Option<&str>) -> String {
+    let (share, spread) = loss.share_of(part);
+    match spread.filter(|spread| !spread.is_agreed) {
+        Some(spread) => format!("{}–{}", percent(spread.least).trim_end_matches('%'), percent(spread.most)),
+        None => percent(share),
+    }
+}
+
+/// The same as every table shows it.
+pub fn cell(loss: &impact::Loss, part: Option<&str>) -> String {
     let mark = if loss.guessed.is_empty() { "" } else { GUESSED };
-    if loss.is_complete { format!("{mark}{}", percent(share)) } else { "?".to_owned() }
+    if loss.is_complete { format!("{mark}{}", share_text(loss, part)) } else { "?".to_owned() }
 }
 
 /// The faults that make a row a single point of failure; none if that goes without saying, as for an only instance or a crash.
@@ -72,7 +81,7 @@ pub struct Ranking<'a> {
     rows: Vec<Row<'a>>,
     events: Vec<Row<'a>>,
     #[schemars(with = "Vec<String>")]
-    notes: &'a [Text],
+    notes: Vec<&'a Text>,
 }
 
 impl<'a> Ranking<'a> {
@@ -93,7 +102,7 @@ impl<'a> Ranking<'a> {
             unconfirmed_single_points: ranking.unconfirmed_points(),
             rows: ranking.rows.iter().map(|row| Row::of(row, folder)).collect(),
             events: ranking.events.iter().map(|row| Row::of(row, folder)).collect(),
-            notes: &ranking.notes,
+            notes: ranking.undecided.iter().chain(&ranking.notes).collect(),
         }
     }
 }
@@ -219,7 +228,9 @@ struct Loss<'a> {
     share_ppm: u32,
     share_of_all_ppm: u32,
     shares_ppm: BTreeMap<&'a str, u32>,
-    /// These three are the same shares as a table shows them.
+    /// If the seeds do not agree on `share_ppm`: the least and the most that one of them lost.
+    range_ppm: Option<[u32; 2]>,
+    /// These three are the shares as a table shows them.
     share_text: String,
     share_of_all_text: String,
     shares_text: BTreeMap<&'a str, String>,
@@ -248,15 +259,18 @@ impl<'a> Part<'a> {
 
 impl<'a> From<&'a impact::Loss> for Loss<'a> {
     fn from(loss: &'a impact::Loss) -> Self {
+        let judged = loss.leading_part().map(|part| &*part.name);
+        let disputed = loss.share_of(judged).1.filter(|spread| !spread.is_agreed);
         Self {
             lost: loss.lost,
             late: loss.late,
             share_ppm: loss.share().as_ppm(),
             share_of_all_ppm: loss.of_all.as_ppm(),
             shares_ppm: loss.parts.iter().map(|part| (&*part.name, part.share.as_ppm())).collect(),
-            share_text: cell(loss.share(), loss),
-            share_of_all_text: cell(loss.of_all, loss),
-            shares_text: loss.parts.iter().map(|part| (&*part.name, cell(part.share, loss))).collect(),
+            range_ppm: disputed.map(|spread| [spread.least, spread.most].map(Share::as_ppm)),
+            share_text: cell(loss, judged),
+            share_of_all_text: cell(loss, None),
+            shares_text: loss.parts.iter().map(|part| (&*part.name, cell(loss, Some(&part.name)))).collect(),
             parts: loss.parts.iter().filter(|part| part.stands_out).map(Part::of).collect(),
             leading_part: loss.leading_part().map(Part::of),
             recovers: loss.is_complete.then_some(loss.recovery.is_some()),

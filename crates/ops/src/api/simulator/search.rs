@@ -77,7 +77,7 @@ pub(super) fn impact(
     let summary = results::impact::Ranking::of(&ranking, None);
     let single_points = ranking.fatal_rows().map(Into::into).collect();
     let cures = ranking.rows.iter().chain(&ranking.events).flat_map(|row| &row.cures);
-    let texts = cures.filter_map(|tried| tried.cure.caveat.as_ref()).chain(&ranking.notes);
+    let texts = cures.filter_map(|tried| tried.cure.caveat.as_ref()).chain(&ranking.undecided).chain(&ranking.notes);
     Ok(with_templates(Ranked { summary, scenarios, single_points, complete: ranking.is_complete() }, texts))
 }
 

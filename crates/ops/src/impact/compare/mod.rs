@@ -146,6 +146,9 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     // Unlike a ranking's own verdict, this one goes by the events too.
     let rows = [&before, &after].into_iter().flat_map(|it| [&it.rows, &it.events, &it.assumed_places]).flatten();
     comparison.is_complete = rows.flat_map(Row::losses).all(|loss| loss.is_complete);
+    if after.meets_breakdown() && !before.meets_breakdown() {
+        comparison.undecided.push("Under some seeds the new version breaks down without any fault.".to_owned());
+    }
     comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
     let versions = Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed };

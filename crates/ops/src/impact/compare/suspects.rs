@@ -104,7 +104,7 @@ pub(super) fn confirmed<'r>(
                 trials.extend(targets.iter().map(|target| (version, *target, difference.fault)));
             }
         }
-        let mut losses = runner.run(&trials)?.into_iter();
+        let mut losses = runner.run_once(&trials)?.into_iter();
         let counts = |suspect: &Suspect| {
             let [new, old] = suspect.targets.each_ref().map(|targets| {
                 let own = losses.by_ref().take(targets.len());
