@@ -43,7 +43,7 @@ mod tests {
     #[test]
     fn its_evidence_is_about_that_of_ninety_percent() {
         for (seeds, quantile) in [(4, 2.353), (6, 2.015), (12, 1.796)] {
-            let centre = quantile / f64::sqrt(seeds as f64 - 1.0);
+            let centre = quantile / libm::sqrt(seeds as f64 - 1.0);
             let bits = evidence_against(centre, &[-1.0, 1.0].repeat(seeds / 2));
             assert!((bits - BITS).abs() < 0.3, "{bits} bits for {seeds} seeds");
         }
