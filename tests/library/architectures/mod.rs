@@ -24,7 +24,7 @@ use faultlab_scenario::{RunOptions, RunReport};
 /// service and the one behind it. In the next, it meets only answers. Then two services fill up because they wait for a third.
 /// The next needs a warm-up. Then a pool runs out because its calls wait for a service that needs relief too. Then
 /// the batch job of a service that is cut off meets the partition more often than users do. Then a relief holds under one seed by
-/// chance. The last has storms of hedges at random times.
+/// chance. The last has an autoscaler that keeps more instances than the mean load needs.
 const ONCE_WRONG: [u64; 25] = [
     10_361, 10_803, 1_500, 10_849, 3_969, 4_184, 398, 494, 5_464, 28_092, 31_646, 40_868, 41_877, 41_526, 41_368,
     41_711, 71_319, 71_809, 91_293, 200_138, 0, 301_068, 301_082, 300_304, 310_031,

@@ -3,6 +3,7 @@
 //! A fault begins a few seconds into its run. Without these changes it would meet the instances of the night, empty caches,
 //! and no batch job.
 
+use super::sample::USUAL;
 use crate::Result;
 use crate::changes::Key;
 use crate::what_if::Subject;
@@ -42,7 +43,7 @@ impl Steady {
             }
         }
         let subject = file.without(LEFT_OUT).with(&changes)?;
-        let scaled = subject.scaled(Some(lasts.times(2)));
+        let scaled = subject.scaled_for_peaks(lasts.times(2), lasts.max(USUAL).times(8));
         for service in scaled.iter().filter(|it| subject.instances(&it.name) != Some(it.instances)) {
             notes.push(format!(
                 "At this load the autoscaler of {} keeps {}, so all runs begin with that number.",

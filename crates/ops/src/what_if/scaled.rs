@@ -81,6 +81,26 @@ impl Subject {
         self.autoscaled().filter_map(settle).collect()
     }
 
+    /// The same, but with the instances that autoscalers then add and keep in a longer run. One that measures often sees peaks which
+    /// the mean demand does not show.
+    pub(crate) fn scaled_for_peaks(&self, length: Span, longer: Span) -> Vec<Scaled> {
+        let scaled = self.scaled(Some(length));
+        let changes = Vec::from_iter(scaled.iter().flat_map(|it| it.changes.clone()).chain([self.measuring(longer)]));
+        let Some(Ok(run)) = (!scaled.is_empty()).then(|| self.run_with_graph(&changes)) else { return scaled };
+        let grown = |before: &Scaled| {
+            let it = self.autoscaled().find(|it| it.name == before.name)?;
+            let slices = &run.graph()?.service(it.name)?.slices;
+            let kept = slices[slices.len() * 3 / 4..].iter().map(|slice| u64::from(slice.instances)).min()?;
+            let changes = self.sized(it, kept, it.settings.least().into());
+            (kept as usize > before.instances).then(|| Scaled {
+                name: it.name.to_owned(),
+                instances: kept as usize,
+                changes,
+            })
+        };
+        scaled.into_iter().map(|before| grown(&before).unwrap_or(before)).collect()
+    }
+
     /// Whether the instances of a service never look busy enough for its autoscaler to add any. Too few workers or a small pool may
     /// keep their cores idle however great the demand is. The changes give the other services `ample` instances.
     fn is_stuck(&self, autoscaled: Autoscaled, demand: u64, ample: &[Intervention]) -> bool {
