@@ -12,6 +12,11 @@ pub struct Count {
 }
 
 impl Count {
+    /// An outcome that is all or nothing, such as an outage that does not end.
+    pub fn all_if(is_bad: bool) -> Self {
+        Self { all: 100, bad: 100 * u64::from(is_bad) }
+    }
+
     /// A share of a sample, to the nearest whole number.
     pub fn with_share(share: Share, all: u64) -> Self {
         Self { all, bad: (u64::from(share.as_ppm()) * all + 500_000) / 1_000_000 }
@@ -25,7 +30,13 @@ impl Count {
     /// The same share as a fact, such as a bound or a long-run mean, which has no sampling error of its own.
     #[must_use]
     pub fn as_exact(self) -> Self {
-        Self { all: self.all << 16, bad: self.bad << 16 }
+        self.times(1 << 16)
+    }
+
+    /// So many samples like this one.
+    #[must_use]
+    pub fn times(self, number: u64) -> Self {
+        Self { all: self.all * number, bad: self.bad * number }
     }
 
     /// The same sample, in which the good ones are counted.

@@ -11,6 +11,9 @@ use crate::{Change, Count, Test};
 pub struct Paired {
     test: Test,
     suspected: Change,
+    is_rare: bool,
+    /// The new and the old count of the runs that raised the suspicion.
+    first: (Count, Count),
     pairs: Vec<(Count, Count)>,
     /// With those that gave no pair.
     seeds: usize,
@@ -21,11 +24,23 @@ impl Paired {
     pub const MAX_SEEDS: usize = 12;
 
     pub fn new(test: Test, suspected: Change) -> Self {
-        Self { test, suspected, pairs: Vec::new(), seeds: 0 }
+        Self { test, suspected, is_rare: false, first: Default::default(), pairs: Vec::new(), seeds: 0 }
     }
 
-    /// Runs further seeds until each suspicion has an [`answer`](Self::answer). The `seed` that has raised them was picked for its
-    /// difference, and so does not count.
+    /// With the counts of the runs that raised the suspicion. They were picked for their difference, and so cannot confirm it. But a
+    /// loss that only some seeds have is real, so the suspicion stays while all runs together still show it.
+    #[must_use]
+    pub fn after(self, new: Count, old: Count) -> Self {
+        Self { first: (new, old), ..self }
+    }
+
+    /// For an outcome that is all or nothing. A few seeds without it prove nothing, so it takes the whole budget to acquit a version.
+    #[must_use]
+    pub fn rare(self, is_rare: bool) -> Self {
+        Self { is_rare, ..self }
+    }
+
+    /// Runs further seeds until each suspicion has an [`answer`](Self::answer). They follow the `seed` that has raised them.
     ///
     /// `measure` gets a seed and the indices of those that are still open. It returns the new and the old count for each,
     /// unless a run was stopped. Such a seed acquits no version.
@@ -57,8 +72,10 @@ impl Paired {
         let old: Count = self.pairs.iter().map(|(_, old)| old).sum();
         let change = self.test.compare(new, old);
         let is_gone = change == Change::Same || (new.fraction() > old.fraction()) != (self.suspected == Change::Worse);
+        let is_still_shown = self.test.compare(new + self.first.0, old + self.first.1) == self.suspected;
+        let may_acquit = !is_still_shown && (!self.is_rare || self.seeds == Self::MAX_SEEDS);
         match self.pairs.len() {
-            2.. if is_gone => Change::Same,
+            2.. if is_gone && may_acquit => Change::Same,
             3.. if change == self.suspected && self.do_seeds_agree() => change,
             _ => Change::Unknown,
         }
@@ -89,7 +106,11 @@ mod tests {
 
     /// The answer for these failures among 1,000 requests, and the seeds that it took.
     fn answer(failures: &[(u64, u64)]) -> (Change, usize) {
-        let mut paired = [Paired::new(Test::ANY, Change::Worse)];
+        answer_of(Paired::new(Test::ANY, Change::Worse), failures)
+    }
+
+    fn answer_of(paired: Paired, failures: &[(u64, u64)]) -> (Change, usize) {
+        let mut paired = [paired];
         let measure = |seed: u64, _: &[usize]| {
             let (new, old) = failures[(seed - 1) as usize % failures.len()];
             Ok::<_, ()>(vec![Some((Count { all: 1_000, bad: new }, Count { all: 1_000, bad: old }))])
@@ -104,6 +125,23 @@ mod tests {
         assert_eq!(answer(&[(30, 0), (900, 0), (60, 0)]), (Change::Worse, 9));
         assert_eq!(answer(&[(0, 500)]), (Change::Same, 2));
         assert_eq!(answer(&[(50, 52)]), (Change::Same, 2));
+    }
+
+    #[test]
+    fn two_seeds_without_a_rare_loss_acquit_no_version() {
+        let answer = |failures| answer_of(Paired::new(Test::ANY, Change::Worse).rare(true), failures);
+        assert_eq!(answer(&[(0, 0), (0, 0), (0, 0), (900, 0)]), (Change::Unknown, Paired::MAX_SEEDS));
+        assert_eq!(answer(&[(0, 0), (0, 0), (900, 0), (0, 900)]), (Change::Same, Paired::MAX_SEEDS));
+        assert_eq!(answer(&[&[(0, 0); 2][..], &[(900, 0); 10]].concat()).0, Change::Worse);
+    }
+
+    #[test]
+    fn the_first_runs_keep_a_suspicion_but_never_confirm_it() {
+        let of_1000 = |bad| Count { all: 1_000, bad };
+        let after = |bad| Paired::new(Test::NOTABLE, Change::Worse).after(of_1000(bad), of_1000(0));
+        assert_eq!(answer_of(after(900), &[(0, 0)]), (Change::Unknown, Paired::MAX_SEEDS));
+        assert_eq!(answer_of(after(90), &[(0, 0)]), (Change::Same, 4));
+        assert_eq!(answer_of(after(900), &[(0, 0), (0, 900)]), (Change::Same, 2));
     }
 
     #[test]

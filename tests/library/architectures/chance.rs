@@ -20,7 +20,7 @@ fn compared_with_itself(architecture: &Architecture) -> Change {
         return Change::Same;
     }
     let suspected = if new.share() > old.share() { Change::Worse } else { Change::Better };
-    let mut paired = [Paired::new(Test::ANY, suspected)];
+    let mut paired = [Paired::new(Test::ANY, suspected).after(new, old)];
     Paired::decide(&mut paired, 0, |_, _| Ok::<_, ()>(vec![Some(pair())])).unwrap();
     paired[0].answer()
 }

@@ -151,7 +151,7 @@ fn cell(loss: &Loss, part: Option<&str>) -> Cell {
     if !loss.guessed.is_empty() {
         hint += &format!("; guessed: {}", loss.guessed.join(", "));
     }
-    Cell { bar: Some((loss.share_of(part).0.as_ppm().div_ceil(10_000), hint)), ..words::cell(loss, part).into() }
+    Cell { bar: Some((loss.share_of(part).as_ppm().div_ceil(10_000), hint)), ..words::cell(loss, part).into() }
 }
 
 /// A card for each row whose cures were tried. So many of its best cures come with their lines.
@@ -217,7 +217,7 @@ fn differences(comparison: &Comparison, without_faults: &str, is_verbose: bool) 
 
 /// The worst differences, each with its cause.
 fn causes(comparison: &Comparison) -> impl Iterator<Item = (String, String)> {
-    comparison.worse.iter().filter_map(|it| Some((format!("If {}", words::change(it)), it.cause.clone()?))).take(3)
+    comparison.worse.iter().filter_map(|it| Some((format!("If {}", it.happening()), it.cause.clone()?))).take(3)
 }
 
 fn summary(comparison: &Comparison) -> String {

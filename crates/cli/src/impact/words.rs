@@ -136,12 +136,12 @@ fn harm(Harm { target, fault, before, after, .. }: &Harm) -> String {
     let is_longer = after.is_longer_outage_than(before);
     let leading = after.leading_part().filter(|_| !is_longer);
     let part = leading.map(|part| format!(" of {}", whose(part))).unwrap_or_default();
-    let share = |loss: &Loss| loss.share_of(leading.or(loss.leading_part()).map(|part| &*part.name));
+    let sides = [before, after].map(|loss| (loss, leading.or(loss.leading_part()).map(|part| &*part.name)));
     // Two ranges may overlap, and would then hide the price.
-    let has_range = [before, after].iter().any(|loss| share(loss).1.is_some_and(|spread| !spread.is_agreed));
+    let has_range = sides.iter().any(|(loss, part)| loss.range_of(*part).is_some());
     let loss = if has_range { "mean loss" } else { "loss" };
-    let [before, after] =
-        [before, after].map(|loss| if is_longer { count(loss.lost, "request").into() } else { percent(share(loss).0) });
+    let [before, after] = sides
+        .map(|(loss, part)| if is_longer { count(loss.lost, "request").into() } else { percent(loss.share_of(part)) });
     let growth = if before == after { format!("stays {after}") } else { format!("goes from {before} to {after}") };
     // It need not be the assumed machine or the fault that the table shows.
     let is_assumed = target.assumed.is_some() && !target.is_service();
@@ -220,20 +220,11 @@ pub(super) fn remarks(ranking: &Ranking) -> Vec<(&'static str, String)> {
     remarks
 }
 
-/// What happens in a difference.
-pub(super) fn change(Difference { target, fault, is_worst_place, .. }: &Difference) -> String {
-    if *is_worst_place {
-        format!("the worst {} {}", target.scope.name(), fault.verb())
-    } else {
-        target.happening(*fault)
-    }
-}
-
 /// The failure of a difference, and its cost before and now.
 pub(super) fn difference(difference: &Difference) -> [String; 3] {
     let cost = |(share, recovers): (Share, bool)| percent(share) + if recovers { "" } else { ", no recovery" };
     let part = difference.part.as_ref().map(|part| format!(", for {part}")).unwrap_or_default();
-    let what = change(difference) + &part + if difference.is_of_destroyed { " (never delivered)" } else { "" };
+    let what = difference.happening() + &part + if difference.is_of_destroyed { " (never delivered)" } else { "" };
     let [before, now] = difference.recovery.map_or([String::new(), String::new()], |times| {
         times.map(|time| {
             if time.is_zero() { ", recovers at once".to_owned() } else { format!(", recovers in {}", short(time)) }

@@ -35,7 +35,7 @@ pub(super) fn decline(
         // The file's own seed only chooses what is worth further runs.
         if let Some(words) = words.filter(|_| test.is_worse(new, old.as_exact()) && new.bad > 2) {
             suspects.push((index, words));
-            seeds.push(Paired::new(test, Change::Worse));
+            seeds.push(Paired::new(test, Change::Worse).after(new, old));
         }
     }
     Paired::decide(&mut seeds, new.healthy.seed, |seed, open| -> Result<_> {
@@ -59,11 +59,11 @@ pub(super) fn decline(
 pub(super) fn tried(paired: &Paired) -> String {
     if let stopped @ 1.. = paired.times_stopped() {
         return format!(
-            "Under {stopped} further seeds a run was stopped or broke down. Raise `events` in [limits], or lower the rate."
+            "Under {stopped} of the further seeds a run was stopped or broke down. Raise `events` in [limits], or lower the rate."
         );
     }
     format!(
-        "It was worse under {} of {} further seeds, which chance may explain. A longer --for gives each run more requests.",
+        "It was worse at first and under {} of {} further seeds, which chance may explain. A longer --for gives each run more requests.",
         paired.times_worse(),
         Paired::MAX_SEEDS
     )

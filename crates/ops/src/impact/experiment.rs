@@ -421,6 +421,8 @@ impl Experiment {
             lost_of_sample: loss.lost,
             p99: sample.latency.quantile(990),
             is_complete: healthy.is_some(),
+            rounds: 1,
+            outages: Count::all_if(healthy.is_some() && loss.recovery.is_none()).share(),
             retries: sample.retries,
             duration: self.lasts.times(LENGTHS[rung]),
             worst_run: sample.worst.1,

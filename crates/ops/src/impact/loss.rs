@@ -48,8 +48,10 @@ pub struct Loss {
     pub(super) sample: u64,
     /// Whether requests were open at the end that could still have been answered in time.
     pub(super) is_open: bool,
-    /// Whether the system recovered under most seeds, but not under all.
-    pub(super) lasts_sometimes: bool,
+    /// Of how many rounds it is the mean.
+    pub(super) rounds: u64,
+    /// The share of them in which the system did not recover.
+    pub(super) outages: Share,
     /// Whether a seed was left out, because the system broke down under it without any fault.
     pub(super) meets_breakdown: bool,
     /// Whether a queue had not recovered at the end.
@@ -102,10 +104,15 @@ impl Loss {
         self.leading_part().map_or(self.of_all, |part| part.share)
     }
 
-    /// What an endpoint, a queue or all requests lost, and how that differs between seeds.
-    pub fn share_of(&self, part: Option<&str>) -> (Share, Option<Spread>) {
-        let Some(name) = part else { return (self.of_all, self.spread) };
-        self.part(name).map_or((Share::NEVER, None), |part| (part.share, part.spread))
+    /// What an endpoint, a queue or all requests lost.
+    pub fn share_of(&self, part: Option<&str>) -> Share {
+        part.map_or(self.of_all, |name| self.part(name).map_or(Share::NEVER, |part| part.share))
+    }
+
+    /// The least and the most that they lost, if seeds differ so much that the mean is unknown.
+    pub fn range_of(&self, part: Option<&str>) -> Option<[Share; 2]> {
+        let spread = part.map_or(self.spread, |name| self.part(name)?.spread)?;
+        (!spread.is_agreed).then_some([spread.least, spread.most])
     }
 
     /// How each share that a table shows differs between seeds.
@@ -113,10 +120,10 @@ impl Loss {
         self.parts.iter().filter_map(|part| part.spread).chain(self.spread)
     }
 
-    /// That share with its sample. A part that lost nothing has none.
+    /// A share with its sample. A part that lost nothing has none.
     pub(super) fn count_of(&self, part: Option<&str>) -> Count {
-        let Some(name) = part else { return Count::with_share(self.of_all, self.sample) };
-        self.part(name).map_or(Count::default(), |part| Count::with_share(part.share, part.sample))
+        let sample = part.map_or(self.sample, |name| self.part(name).map_or(0, |part| part.sample));
+        Count::with_share(self.share_of(part), sample)
     }
 
     /// The same for the messages that a queue has destroyed.
@@ -133,8 +140,13 @@ impl Loss {
         self.is_complete && self.recovery.is_none()
     }
 
+    /// Whether it recovered in most rounds, but not in all.
+    pub(super) fn lasts_sometimes(&self) -> bool {
+        !self.is_lasting() && self.outages > Share::NEVER
+    }
+
     pub(super) fn always_recovers(&self) -> bool {
-        !self.is_lasting() && !self.lasts_sometimes
+        !self.is_lasting() && !self.lasts_sometimes()
     }
 
     /// Whether anything was lost, or the system did not recover.
@@ -167,6 +179,7 @@ impl Loss {
             lost_of_sample: self.lost_of_sample.max(other.lost_of_sample),
             of_all: self.of_all.max(other.of_all),
             recovery: self.recovery.zip(other.recovery).map(|(own, other)| own.max(other)),
+            outages: self.outages.max(other.outages),
             is_complete: self.is_complete && other.is_complete,
             ..self
         }
@@ -204,6 +217,12 @@ impl Loss {
         let shortens = other.is_longer_outage_than(self) && !self.is_notably_worse_than(other);
         self.is_complete && (saves || shortens || other.is_lasting() && !self.is_lasting())
     }
+}
+
+/// Two counts to compare. A part that lost nothing gets the sample of the other.
+pub(super) fn with_samples(one: Count, other: Count) -> (Count, Count) {
+    let filled = |own: Count| if own.all == 0 { Count { all: one.all + other.all, bad: 0 } } else { own };
+    (filled(one), filled(other))
 }
 
 /// By what the requests to an endpoint, or the messages of a queue, are judged.

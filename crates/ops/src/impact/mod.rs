@@ -85,6 +85,10 @@ pub fn impact(loaded: &Loaded, options: &Options, control: &mut Control) -> Resu
 }
 
 fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
+    Experiment::new(&subject_of(loaded)?, options)
+}
+
+fn subject_of(loaded: &Loaded) -> Result<Subject> {
     let pattern = loaded.scenario().pattern();
     if pattern != SERVICES {
         let message = format!("{} has the pattern `{pattern}`", loaded.source().name);
@@ -93,7 +97,7 @@ fn experiment_of(loaded: &Loaded, options: &Options) -> Result<Experiment> {
             "`impact` needs the pattern `services`; `faultlab sweep` tries faults on others",
         ));
     }
-    Experiment::new(&Subject::of(loaded)?, options)
+    Subject::of(loaded)
 }
 
 /// What a ranking tries.

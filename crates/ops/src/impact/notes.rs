@@ -32,7 +32,7 @@ pub(super) fn undecided(ranking: &Ranking) -> Vec<Text> {
     let breakdown = text!(
         "Under some seeds most requests fail or are late even without a fault. The numbers leave out those seeds. Fix that first."
     );
-    let fragile = rows().filter(|row| row.losses().any(|loss| loss.lasts_sometimes)).map(|row| row.target.name.clone());
+    let fragile = rows().filter(|row| row.losses().any(Loss::lasts_sometimes)).map(|row| row.target.name.clone());
     let lasting = listed(Vec::from_iter(fragile.collect::<OrderedSet<_>>()))
         .map(|names| text!("The system usually recovers, but under some seeds it does not, in the rows of {names}."));
     [has_range.then_some(range), lasting, ranking.meets_breakdown().then_some(breakdown)]

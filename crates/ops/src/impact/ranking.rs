@@ -221,7 +221,7 @@ impl Ranking {
     /// Those that exceed it under some seeds, but not on average.
     pub fn exceeding_by_chance(&self, tolerated: Share) -> impl Iterator<Item = &Row> {
         self.judged(move |row| {
-            let does_sometimes = |loss: &Loss| loss.lasts_sometimes || loss.spreads().any(|it| it.most > tolerated);
+            let does_sometimes = |loss: &Loss| loss.lasts_sometimes() || loss.spreads().any(|it| it.most > tolerated);
             !row.target.is_service() && !row.exceeds(tolerated) && row.losses().any(does_sometimes)
         })
     }

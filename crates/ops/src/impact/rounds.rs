@@ -62,7 +62,6 @@ fn mean(rounds: &[Loss]) -> Loss {
     let worst = rounds.iter().rev().max_by_key(|it| (!it.is_complete, it.is_lasting(), it.lost));
     let mut recoveries = Vec::from_iter(rounds.iter().map(|it| it.recovery));
     recoveries.order_by_key(|time| time.unwrap_or(Span::MAX));
-    let recovery = recoveries[rounds.len() / 2];
     Loss {
         lost: mean(|it| it.lost),
         late: mean(|it| it.late),
@@ -72,8 +71,9 @@ fn mean(rounds: &[Loss]) -> Loss {
         of_all,
         spread: Some(spread),
         parts: names.iter().filter_map(|name| mean_part(rounds, name)).collect(),
-        recovery,
-        lasts_sometimes: recovery.is_some() && rounds.iter().any(Loss::is_lasting),
+        recovery: recoveries[rounds.len() / 2],
+        rounds: rounds.len() as u64,
+        outages: shares(rounds, |it| it.outages).0,
         ..worst.cloned().unwrap_or_default()
     }
 }

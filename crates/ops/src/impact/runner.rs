@@ -2,7 +2,7 @@
 
 use super::decline::decline;
 use super::experiment::Experiment;
-use super::loss::NEARLY_ALL;
+use super::loss::{NEARLY_ALL, with_samples};
 use super::{
     Cure, Fault, Harm, Loss, Measured, Row, Scope, Target, Tried, cures, events, guesses, headroom, manifests, targets,
 };
@@ -159,30 +159,30 @@ impl<'r, 'c> Runner<'r, 'c> {
             cure.manifests = manifests::of(&experiment.subject, &target, &cure);
             let is_sound = !Test::ANY.is_worse(system.usual_loss(), experiment.usual_loss())
                 && (uncured.meets_breakdown || !loss.meets_breakdown)
-                && (uncured.lasts_sometimes || !loss.lasts_sometimes);
+                && (uncured.lasts_sometimes() || !loss.lasts_sometimes());
             let helps = is_sound && is_better(&loss);
             Some((Tried { cure, loss, helps, remains: None, harm: None, target }, system))
         })?;
         let mut candidates: Vec<Candidate> = candidates.into_iter().flatten().collect();
-        self.against_the_others(row, &mut candidates)?;
+        self.against_the_others(experiment, row, &mut candidates)?;
         Ok(candidates)
     }
 
     /// Tries the cures that help against the other faults of their row.
-    fn against_the_others(&mut self, row: &Row, candidates: &mut [Candidate]) -> Result<()> {
-        let others: Vec<Fault> = row.faults().map(|(fault, _)| fault).filter(|fault| *fault != row.worst().0).collect();
+    fn against_the_others(&mut self, uncured: &Experiment, row: &Row, candidates: &mut [Candidate]) -> Result<()> {
+        let others = Vec::from_iter(row.faults().filter(|(fault, _)| *fault != row.worst().0));
         for (tried, system) in candidates.iter_mut().filter(|(tried, _)| tried.helps) {
             let is_worse = |loss: &Loss| loss.is_notably_worse_than(&tried.loss);
-            let losses =
-                self.each(others.len(), &|number| side_effect((system, &tried.target, others[number]), &is_worse))?;
-            let worse = others.iter().zip(losses).filter_map(|(fault, loss)| Some((*fault, loss?)));
-            tried.remains = worse.max_by_key(|(_, loss)| loss.severity());
+            let worse = self.each(others.len(), &|number| {
+                let (fault, before) = others[number];
+                side_effect((system, &tried.target, fault), before, &is_worse)
+            })?;
+            let worse = Vec::from_iter(worse.into_iter().flatten());
+            tried.remains = worse.iter().max_by_key(|it| it.after.severity()).map(|it| (it.fault, it.after.clone()));
             // No gain makes up for an outage that does not end.
-            let Some((fault, after)) = tried.remains.clone().filter(|(_, loss)| loss.is_lasting()) else { continue };
-            if let Some((_, before)) = row.faults().find(|(own, loss)| *own == fault && loss.always_recovers()) {
-                tried.harm = Some(Harm { target: tried.target.clone(), fault, before: before.clone(), after });
-                tried.helps = false;
-            }
+            let outages = worse.into_iter().filter(|it| it.after.is_lasting() && !it.before.is_lasting());
+            tried.harm = self.greatest(outages.map(|harm| (harm, &row.target)).collect(), system, uncured)?;
+            tried.helps = tried.harm.is_none();
         }
         Ok(())
     }
@@ -209,7 +209,7 @@ impl<'r, 'c> Runner<'r, 'c> {
         let mut neighbours = Vec::new();
         for row in all {
             let target = grown(&row.target).filter(|_| !row.worst().0.is_long_absence()).unwrap_or(&row.target);
-            for (fault, before) in row.faults().filter(|(_, loss)| loss.is_complete && loss.always_recovers()) {
+            for (fault, before) in row.faults().filter(|(_, loss)| loss.is_complete && !loss.is_lasting()) {
                 let strains = match (target.scope, fault) {
                     (_, Fault::Peak) => true,
                     (_, Fault::Rollout) => is_near(target),
@@ -229,19 +229,25 @@ impl<'r, 'c> Runner<'r, 'c> {
         neighbours.truncate(NEIGHBOURS);
         let in_system = |(target, fault, before, _, was)| Some((moved(system, target, fault)?, fault, before, was));
         let neighbours: Vec<(Target, Fault, &Loss, &Target)> = neighbours.into_iter().filter_map(in_system).collect();
-        let losses = self.each(neighbours.len(), &|number| {
-            let (target, fault, before, _) = &neighbours[number];
-            side_effect((system, target, *fault), &|after| is_harm(after, before))
+        let harms = self.each(neighbours.len(), &|number| {
+            let (target, fault, before, was) = &neighbours[number];
+            Some((side_effect((system, target, *fault), before, &|after| is_harm(after, before))?, *was))
         })?;
-        let mut harms = Vec::new();
-        for ((target, fault, before, was), after) in neighbours.into_iter().zip(losses) {
-            harms.extend(after.map(|after| (Harm { target, fault, before: before.clone(), after }, was)));
-        }
+        self.greatest(harms.into_iter().flatten().collect(), system, uncured)
+    }
+
+    /// The greatest harm that is no chance. Each comes with its target in the uncured system.
+    fn greatest(
+        &mut self,
+        mut harms: Vec<(Harm, &Target)>,
+        system: &Experiment,
+        uncured: &Experiment,
+    ) -> Result<Option<Harm>> {
         harms.order_by_key(|(harm, _)| harm.size());
         while let Some((harm, was)) = harms.pop() {
-            // An outage that does not end is too high a price, even if only some seeds have it.
-            if harm.after.is_lasting()
-                || self.recurs([(system, &harm.target, harm.fault), (uncured, was, harm.fault)])?
+            // A new outage that does not end is too high a price, even if only some seeds have it.
+            if harm.after.is_lasting() && harm.before.always_recovers()
+                || self.recurs(&harm, [(system, &harm.target, harm.fault), (uncured, was, harm.fault)])?
             {
                 return Ok(Some(harm));
             }
@@ -250,18 +256,16 @@ impl<'r, 'c> Runner<'r, 'c> {
     }
 
     /// Whether further seeds do not clear a cure of its harm. Near saturation, chance decides much of a loss.
-    fn recurs(&mut self, trials: [Trial; 2]) -> Result<bool> {
-        let mut paired = [Paired::new(Test::NOTABLE, Change::Worse)];
+    fn recurs(&mut self, Harm { before, after, .. }: &Harm, trials: [Trial; 2]) -> Result<bool> {
+        let (new, old) = shares(after, before);
+        let mut paired = [Paired::new(Test::NOTABLE, Change::Worse).after(new, old).rare(after.is_lasting())];
         Paired::decide(&mut paired, trials[0].0.healthy.seed, |seed, _| -> Result<_> {
             let losses =
                 self.each(2, &|side| trials[side].0.with_seed(seed)?.run_once(trials[side].1, trials[side].2))?;
-            let pair = |after: &Loss, before: &Loss| {
-                let part = after.leading_part().map(|part| &*part.name);
-                match [is_harm(after, before), is_harm(before, after)] {
-                    [false, false] => (after.count_of(part), before.count_of(part)),
-                    // An outage that lasts or is longer has no share.
-                    harms => harms.map(|is_so| Count { all: 100, bad: 100 * u64::from(is_so) }).into(),
-                }
+            let pair = |after: &Loss, before: &Loss| match [is_harm(after, before), is_harm(before, after)] {
+                [false, false] => shares(after, before),
+                // An outage that lasts or is longer has no share.
+                harms => harms.map(Count::all_if).into(),
             };
             Ok(vec![match &losses[..] {
                 [Ok(after), Ok(before)] if after.is_complete && before.is_complete => Some(pair(after, before)),
@@ -272,10 +276,19 @@ impl<'r, 'c> Runner<'r, 'c> {
     }
 }
 
-/// What another failure costs with a cure, if that is bad. One seed without recovery is enough for an outage that does not end.
-fn side_effect((system, target, fault): Trial, is_bad: &dyn Fn(&Loss) -> bool) -> Option<Loss> {
-    let loss = system.run_if(target, fault, &|first| is_bad(first) && !first.is_lasting()).ok()?;
-    Some(Loss { recovery: loss.recovery.filter(|_| !loss.lasts_sometimes), ..loss }).filter(is_bad)
+/// What another failure costs with a cure, if that is bad. Where the system always recovered before, one seed without recovery is enough.
+fn side_effect((system, target, fault): Trial, before: &Loss, is_bad: &dyn Fn(&Loss) -> bool) -> Option<Harm> {
+    let needs_rounds = |first: &Loss| is_bad(first) && (!first.is_lasting() || before.lasts_sometimes());
+    let loss = system.run_if(target, fault, &needs_rounds).ok()?;
+    let is_new_outage = loss.lasts_sometimes() && before.always_recovers();
+    let after = Loss { recovery: loss.recovery.filter(|_| !is_new_outage), ..loss };
+    is_bad(&after).then(|| Harm { target: target.clone(), fault, before: before.clone(), after })
+}
+
+/// What a failure loses with a cure and without, of the endpoint by which the first is judged.
+fn shares(after: &Loss, before: &Loss) -> (Count, Count) {
+    let count = |loss: &Loss| loss.count_of(after.leading_part().map(|part| &*part.name)).times(loss.rounds);
+    with_samples(count(after), count(before))
 }
 
 fn is_harm(after: &Loss, before: &Loss) -> bool {

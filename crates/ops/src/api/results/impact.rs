@@ -22,10 +22,9 @@ pub fn percent(share: Share) -> String {
 
 /// What all requests or a part lost: `37%`, or `4.0–96%` if the seeds do not agree on a mean.
 pub fn share_text(loss: &impact::Loss, part: Option<&str>) -> String {
-    let (share, spread) = loss.share_of(part);
-    match spread.filter(|spread| !spread.is_agreed) {
-        Some(spread) => format!("{}–{}", percent(spread.least).trim_end_matches('%'), percent(spread.most)),
-        None => percent(share),
+    match loss.range_of(part) {
+        Some([least, most]) => format!("{}–{}", percent(least).trim_end_matches('%'), percent(most)),
+        None => percent(loss.share_of(part)),
     }
 }
 
@@ -260,14 +259,13 @@ impl<'a> Part<'a> {
 impl<'a> From<&'a impact::Loss> for Loss<'a> {
     fn from(loss: &'a impact::Loss) -> Self {
         let judged = loss.leading_part().map(|part| &*part.name);
-        let disputed = loss.share_of(judged).1.filter(|spread| !spread.is_agreed);
         Self {
             lost: loss.lost,
             late: loss.late,
             share_ppm: loss.share().as_ppm(),
             share_of_all_ppm: loss.of_all.as_ppm(),
             shares_ppm: loss.parts.iter().map(|part| (&*part.name, part.share.as_ppm())).collect(),
-            range_ppm: disputed.map(|spread| [spread.least, spread.most].map(Share::as_ppm)),
+            range_ppm: loss.range_of(judged).map(|range| range.map(Share::as_ppm)),
             share_text: cell(loss, judged),
             share_of_all_text: cell(loss, None),
             shares_text: loss.parts.iter().map(|part| (&*part.name, cell(loss, Some(&part.name)))).collect(),

@@ -3,13 +3,15 @@
 mod notes;
 mod pairs;
 mod renames;
+mod respect;
 mod suspects;
 mod versions;
 
 use super::decline::{Decline, decline};
 use super::experiment::Experiment;
 use super::notes::time_to_fail_probes;
-use super::{Fault, Options, Ranking, Row, Target, experiment_of, rank, sample};
+use super::{Fault, Options, Ranking, Row, Target, rank, sample, subject_of};
+use crate::changes::Intervention;
 use crate::what_if::{Subject, whole_seconds};
 use crate::{Control, Loaded, Result};
 use faultlab_architecture::calls::Pool;
@@ -86,6 +88,14 @@ impl Comparison {
 }
 
 impl Difference {
+    /// What happens, in words: `db crashes`.
+    pub fn happening(&self) -> String {
+        match self.is_worst_place {
+            true => format!("the worst {} {}", self.target.scope.name(), self.fault.verb()),
+            false => self.target.happening(self.fault),
+        }
+    }
+
     fn size(&self) -> (bool, u32) {
         let (old, recovered) = self.old.unwrap_or((Share::NEVER, true));
         (recovered != self.new.1, old.as_ppm().abs_diff(self.new.0.as_ppm()))
@@ -102,8 +112,11 @@ pub fn compare(new: &Loaded, old: &Loaded, options: &Options, control: &mut Cont
 
 fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) -> Result<Comparison> {
     control.step(0, None)?;
-    let renamed = renamed(&Subject::of(new)?, &Subject::of(old)?);
-    let [after, before] = experiments(new, old, &renamed, options)?;
+    let after = subject_of(new)?;
+    // Under one seed both versions get the same requests.
+    let before = subject_of(old)?.with(&[Intervention::seed(after.read(&[])?.seed())])?;
+    let renamed = renamed(&after, &before);
+    let [after, before] = experiments(&after, &before, &renamed, options)?;
     let has_growth = after.subject.has_autoscaler() || before.subject.has_autoscaler();
     let (declined, mut undecided) = match decline(&after, &before, &|name| old_name(name, &renamed))? {
         Some(Decline::Confirmed(how)) => (Some(how), Vec::new()),
@@ -151,7 +164,9 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     }
     comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
-    let versions = Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed };
+    let has_outage = after.rows.iter().chain(&after.events).flat_map(Row::losses).any(|loss| !loss.always_recovers());
+    let versions =
+        Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed, has_outage };
     comparison.notes.extend(notes::added_parts(versions));
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, versions)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
@@ -193,10 +208,15 @@ impl Failover {
 }
 
 /// Both versions with faults of the same length, and the same measure of what is late.
-fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options: &Options) -> Result<[Experiment; 2]> {
+fn experiments(
+    new: &Subject,
+    old: &Subject,
+    renamed: &[(String, String)],
+    options: &Options,
+) -> Result<[Experiment; 2]> {
     let mut options = Options { cures: 0, ..options.clone() };
-    let mut after = experiment_of(new, &options)?;
-    let mut before = experiment_of(old, &options)?;
+    let mut after = Experiment::new(new, &options)?;
+    let mut before = Experiment::new(old, &options)?;
     // A failover shows only in a fault that outlasts it.
     let changed = after.subject.services().filter_map(|(name, _)| {
         let [new, old] = [Failover::of(&after.subject, name), Failover::of(&before.subject, &old_name(name, renamed))];
@@ -212,8 +232,8 @@ fn experiments(new: &Loaded, old: &Loaded, renamed: &[(String, String)], options
     let lasts = options.lasts.unwrap_or(needed.fold(after.lasts.max(before.lasts), Span::max));
     if [after.lasts, before.lasts] != [lasts; 2] {
         options.lasts = Some(lasts);
-        after = experiment_of(new, &options)?;
-        before = experiment_of(old, &options)?;
+        after = Experiment::new(new, &options)?;
+        before = Experiment::new(old, &options)?;
     }
     after.standards.tighten(&before.standards, &|name| old_name(name, renamed));
     before.standards.tighten(&after.standards, &|name| new_name(name, renamed));

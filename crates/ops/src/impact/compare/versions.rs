@@ -3,6 +3,7 @@
 use super::renames::{new_name, old_name};
 use crate::impact::experiment::Experiment;
 use crate::impact::{Loss, Part};
+use faultlab_core::engine::Span;
 use faultlab_experiment::Count;
 
 /// The two systems that are compared.
@@ -11,6 +12,8 @@ pub(super) struct Versions<'v> {
     pub(super) new: &'v Experiment,
     pub(super) old: &'v Experiment,
     pub(super) renamed: &'v [(String, String)],
+    /// Whether the new one has failed to recover from any failure. Another may then tip it into the same state.
+    pub(super) has_outage: bool,
 }
 
 impl Versions<'_> {
@@ -20,7 +23,9 @@ impl Versions<'_> {
     }
 
     /// A loss of the old version, for the endpoints and queues of the new. One that is added may lose as much as any of its kind did.
-    pub(super) fn measure(&self, old: &Loss, new: &Loss) -> Loss {
+    /// A version that does not have the target loses nothing.
+    pub(super) fn measure(&self, old: Option<&Loss>, new: &Loss) -> Loss {
+        let Some(old) = old else { return Loss { recovery: Some(Span::ZERO), ..Loss::default() } };
         let renamed = old.parts.iter().map(|part| Part { name: new_name(&part.name, self.renamed), ..part.clone() });
         let kept = renamed.filter(|part| self.new.standards.0.contains_key(&part.name));
         let added = new.parts.iter().filter(|part| self.is_added(&part.name)).filter_map(|part| {
