@@ -12,9 +12,9 @@ pub struct Count {
 }
 
 impl Count {
-    /// An outcome that is all or nothing, such as an outage that does not end.
-    pub fn all_if(is_bad: bool) -> Self {
-        Self { all: 100, bad: 100 * u64::from(is_bad) }
+    /// An outcome that is all or nothing, such as an outage that does not end, with the weight of a sample of this size.
+    pub fn all_if(is_bad: bool, all: u64) -> Self {
+        Self { all, bad: all * u64::from(is_bad) }
     }
 
     /// A share of a sample, to the nearest whole number.

@@ -3,7 +3,7 @@
 //! Both runs have the same seed, so the same requests arrive at the same moments.
 
 use super::loss::{Loss, Standards};
-use super::rounds::repeated;
+use super::rounds::{is_settled, repeated};
 use super::sample::{self, LONGEST, Sample, Sampling, USUAL};
 use super::steady::{Steady, strained_queues};
 use super::targets::{Fault, Target};
@@ -335,19 +335,29 @@ impl Experiment {
 
     /// Runs a failure until its seeds agree.
     pub(super) fn run(&self, target: &Target, fault: Fault) -> Result<Loss> {
-        self.run_if(target, fault, &|_| true)
+        self.run_until(target, fault, &is_settled)
+    }
+
+    /// The same, if the first round shows something to report.
+    pub(super) fn run_if(&self, target: &Target, fault: Fault, is_news: &dyn Fn(&Loss) -> bool) -> Result<Loss> {
+        let first = self.run_once(target, fault)?;
+        if is_news(&first) { self.run(target, fault) } else { Ok(first) }
     }
 
     /// Only the first round, for a caller that has seeds of its own.
     pub(super) fn run_once(&self, target: &Target, fault: Fault) -> Result<Loss> {
-        self.run_if(target, fault, &|_| false)
+        Ok(Loss { guessed: guesses::of(self, target, fault), ..self.run_round(target, fault, 0)? })
     }
 
-    /// The further rounds follow only if the first shows something to report.
-    pub(super) fn run_if(&self, target: &Target, fault: Fault, is_news: &dyn Fn(&Loss) -> bool) -> Result<Loss> {
-        let run = |round| self.run_round(target, fault, round);
-        let first = run(0)?;
-        let loss = if is_news(&first) { repeated(first, run) } else { first };
+    /// Runs it until the rounds are enough, or the budget is spent.
+    pub(super) fn run_until(
+        &self,
+        target: &Target,
+        fault: Fault,
+        are_enough: &dyn Fn(&[Loss]) -> bool,
+    ) -> Result<Loss> {
+        let first = self.run_round(target, fault, 0)?;
+        let loss = repeated(first, |round| self.run_round(target, fault, round), are_enough);
         Ok(Loss { guessed: guesses::of(self, target, fault), ..loss })
     }
 
@@ -422,7 +432,7 @@ impl Experiment {
             p99: sample.latency.quantile(990),
             is_complete: healthy.is_some(),
             rounds: 1,
-            outages: Count::all_if(healthy.is_some() && loss.recovery.is_none()).share(),
+            outages: if healthy.is_some() && loss.recovery.is_none() { Share::ALWAYS } else { Share::NEVER },
             retries: sample.retries,
             duration: self.lasts.times(LENGTHS[rung]),
             worst_run: sample.worst.1,

@@ -31,6 +31,7 @@ mod sample;
 mod steady;
 mod targets;
 mod timeouts;
+mod tipping;
 
 pub use compare::{Comparison, Difference, compare};
 pub use cures::Cure;
@@ -64,11 +65,13 @@ pub struct Options {
     /// For how many of the worst instances, machines and zones cures are tried: by default 3. A third as many whole services and
     /// rollouts are tried too.
     pub cures: usize,
+    /// Whether the ranking is for a comparison, whose verdict goes by all failures.
+    pub(crate) is_compared: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { lasts: None, slow: 20, peak: 2, every_instance: false, cures: 3 }
+        Self { lasts: None, slow: 20, peak: 2, every_instance: false, cures: 3, is_compared: false }
     }
 }
 
@@ -161,6 +164,7 @@ fn rank(
             Err(error) => return Err(error),
         }
     }
+    tipping::search(&mut runner, &experiment, &mut rows, &mut events)?;
     let (mut assumed_places, mut events): (Vec<_>, Vec<_>) =
         events.into_iter().partition(|it| it.target.scope.is_place());
     events.extend([Scope::Machine, Scope::Zone].into_iter().filter_map(|scope| worst_of(&assumed_places, scope)));

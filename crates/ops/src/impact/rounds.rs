@@ -29,11 +29,11 @@ pub struct Spread {
 }
 
 /// The mean of the first round and as many more as it takes. `run` gets the number of each, and fails if the system breaks down by itself.
-pub(super) fn repeated(first: Loss, run: impl Fn(u64) -> Result<Loss>) -> Loss {
+pub(super) fn repeated(first: Loss, run: impl Fn(u64) -> Result<Loss>, are_enough: &dyn Fn(&[Loss]) -> bool) -> Loss {
     let mut rounds = vec![first];
     let mut meets_breakdown = false;
     for number in 1..MAX_ROUNDS {
-        if is_settled(&rounds) {
+        if are_enough(&rounds) {
             break;
         }
         match run(number) {
@@ -46,7 +46,7 @@ pub(super) fn repeated(first: Loss, run: impl Fn(u64) -> Result<Loss>) -> Loss {
 }
 
 /// Whether each share that a table shows is known, or a run was stopped.
-fn is_settled(rounds: &[Loss]) -> bool {
+pub(super) fn is_settled(rounds: &[Loss]) -> bool {
     let loss = mean(rounds);
     let has_queued = rounds.iter().any(|it| it.late > 0 || it.recovery != Some(Span::ZERO));
     let is_enough = !has_queued || rounds.len() >= ROUNDS_WITH_QUEUE;

@@ -31,7 +31,7 @@ impl<'r, 'c> Runner<'r, 'c> {
         Self { control, done: 0 }
     }
 
-    fn each<T: Send>(&mut self, count: usize, work: &(dyn Fn(usize) -> T + Sync)) -> Result<Vec<T>> {
+    pub(super) fn each<T: Send>(&mut self, count: usize, work: &(dyn Fn(usize) -> T + Sync)) -> Result<Vec<T>> {
         self.each_heard(count, work, &mut |_, _, _| Ok(()))
     }
 
@@ -265,7 +265,7 @@ impl<'r, 'c> Runner<'r, 'c> {
             let pair = |after: &Loss, before: &Loss| match [is_harm(after, before), is_harm(before, after)] {
                 [false, false] => shares(after, before),
                 // An outage that lasts or is longer has no share.
-                harms => harms.map(Count::all_if).into(),
+                harms => harms.map(|is_so| Count::all_if(is_so, after.sample.max(1))).into(),
             };
             Ok(vec![match &losses[..] {
                 [Ok(after), Ok(before)] if after.is_complete && before.is_complete => Some(pair(after, before)),

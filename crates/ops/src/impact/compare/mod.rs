@@ -164,9 +164,7 @@ fn both(new: &Loaded, old: &Loaded, options: &Options, control: &mut Control) ->
     }
     comparison.notes.extend(notes::of_rankings(&after, &before, &comparison.renamed));
     let pairs = pairs::of(&after, &before, &comparison.renamed, &mut comparison.notes);
-    let has_outage = after.rows.iter().chain(&after.events).flat_map(Row::losses).any(|loss| !loss.always_recovers());
-    let versions =
-        Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed, has_outage };
+    let versions = Versions { new: &after.experiment, old: &before.experiment, renamed: &comparison.renamed };
     comparison.notes.extend(notes::added_parts(versions));
     let mut suspects: Vec<Suspect> = pairs.iter().flat_map(|pair| suspects::find(pair, versions)).collect();
     // What is lost anyway is not lost to a failure, and that is no gain.
@@ -214,7 +212,7 @@ fn experiments(
     renamed: &[(String, String)],
     options: &Options,
 ) -> Result<[Experiment; 2]> {
-    let mut options = Options { cures: 0, ..options.clone() };
+    let mut options = Options { cures: 0, is_compared: true, ..options.clone() };
     let mut after = Experiment::new(new, &options)?;
     let mut before = Experiment::new(old, &options)?;
     // A failover shows only in a fault that outlasts it.

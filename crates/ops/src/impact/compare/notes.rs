@@ -110,7 +110,7 @@ pub(super) fn long_times(new: &Experiment, old: &Experiment) -> Option<String> {
 }
 
 /// A queue that gives up sooner loses nothing in a fault that its deliveries outlast.
-pub(super) fn fewer_deliveries(Versions { new, old, renamed, .. }: Versions) -> Option<String> {
+pub(super) fn fewer_deliveries(Versions { new, old, renamed }: Versions) -> Option<String> {
     let patience = |version: &Experiment, queue: &str| {
         let queue = version.subject.config.queues.get(queue)?;
         Some(queue.deliveries.map_or(Span::MAX, |deliveries| queue.redeliver_after.times(deliveries.into())))

@@ -25,7 +25,7 @@ pub(super) enum Respect {
 
 impl Respect {
     /// Those in which one loss seems to be worse than the other, the most telling first.
-    pub(super) fn where_worse(more: &Loss, less: &Loss, may_tip: bool) -> Vec<Self> {
+    pub(super) fn where_worse(more: &Loss, less: &Loss) -> Vec<Self> {
         let parts = more.parts.iter().chain(&less.parts).map(|part| (Some(&*part.name), part.stands_out));
         let mut shares = Vec::from_iter(parts.chain([(None, true)]).rev());
         shares.retain(|(part, stands_out)| is_more(more.count_of(*part), less.count_of(*part), *stands_out));
@@ -34,7 +34,7 @@ impl Respect {
         });
         let shares = OrderedSet::from_iter(shares.into_iter().map(|(part, _)| part));
         let mut all = Vec::from_iter(shares.into_iter().map(|part| Self::Share(part.map(str::to_owned))));
-        all.extend((may_tip || more.outages > less.outages).then_some(Self::Outage));
+        all.extend((more.outages > less.outages).then_some(Self::Outage));
         all.extend(destroying(more, less));
         // A queue that throws its backlog away is soon rid of it.
         all.extend((lasts_much_longer(more, less) && destroying(less, more).is_empty()).then_some(Self::Time));
@@ -56,7 +56,7 @@ impl Respect {
             Self::Share(part) => own.count_of(part.as_deref()),
             Self::Outage => Count::with_share(own.outages, 100),
             Self::Destroyed(queue) => own.destroyed_of(queue),
-            Self::Time => Count::all_if(own.is_lasting() && !other.is_lasting() || lasts_much_longer(own, other)),
+            Self::Time => Count::all_if(own.is_lasting() && !other.is_lasting() || lasts_much_longer(own, other), 100),
         };
         with_samples(count(new, old).times(new.rounds), count(old, new).times(old.rounds))
     }

@@ -48,8 +48,8 @@ impl Suspect<'_> {
         let happening = self.difference.happening();
         match self.respect {
             Respect::Outage if paired.times_stopped() == 0 => format!(
-                "If {happening}, the new version sometimes does not recover. It was worse under {} of {} further seeds, \
-                 which chance may explain. Compare again with --set seed={next_seed}, to count more of them.",
+                "If {happening}, the new version sometimes does not recover. It was worse at first and under {} of {} \
+                 further seeds, which chance may explain. Compare again with --set seed={next_seed}, to count more of them.",
                 paired.times_worse(),
                 Paired::MAX_SEEDS
             ),
@@ -75,11 +75,8 @@ fn of_fault<'r>(pair: &Pair<'r>, fault: Fault, versions: Versions) -> Option<Vec
         return None;
     }
     let before = &versions.measure(old, new);
-    // A system tips all at once, so a few tries that end well give no hint of it.
-    let is_changed = (new.lost_of_sample, new.retries) != (before.lost_of_sample, before.retries);
-    let may_tip = versions.has_outage && is_changed && new.lost > 0 && !before.is_lasting();
-    let worse = Respect::where_worse(new, before, may_tip).into_iter().map(|respect| (true, respect));
-    let better = Respect::where_worse(before, new, false).into_iter().map(|respect| (false, respect));
+    let worse = Respect::where_worse(new, before).into_iter().map(|respect| (true, respect));
+    let better = Respect::where_worse(before, new).into_iter().map(|respect| (false, respect));
     let suspect = |(is_worse, respect): (bool, Respect)| {
         let cost = |loss: &Loss| match respect {
             Respect::Time => (Share::NEVER, Share::NEVER, loss.recovery),
@@ -135,7 +132,7 @@ pub(super) fn confirmed<'r>(
                     Some(suspect.respect.counts(&new, &old))
                 }
                 // A new version that breaks down by itself under this seed has lost everything.
-                Err(_) => Some((Count::all_if(true), Count::all_if(false))),
+                Err(_) => Some([true, false].map(|is_lost| Count::all_if(is_lost, suspect.loss.sample.max(1))).into()),
             }
         };
         Ok(open().map(counts).collect())

@@ -12,8 +12,6 @@ pub(super) struct Versions<'v> {
     pub(super) new: &'v Experiment,
     pub(super) old: &'v Experiment,
     pub(super) renamed: &'v [(String, String)],
-    /// Whether the new one has failed to recover from any failure. Another may then tip it into the same state.
-    pub(super) has_outage: bool,
 }
 
 impl Versions<'_> {
